@@ -1,5 +1,5 @@
 //! Lists the files of the built page, if `QUORUMSCOPE_PAGE` names its folder, so that they become part of the program.
-//! `cargo xtask program` sets the variable. The chapters of the course are always part of it.
+//! `cargo xtask program` sets the variable. The course and the scenarios are always part of it.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -15,10 +15,16 @@ fn main() -> io::Result<()> {
     let out = env::var_os("OUT_DIR").ok_or(io::ErrorKind::NotFound)?;
     fs::write(Path::new(&out).join("page.rs"), format!("&[{entries}]"))?;
 
-    println!("cargo::rerun-if-changed=../course");
-    let mut entries = String::new();
-    list(Path::new("../course"), "", &mut entries)?;
-    fs::write(Path::new(&out).join("course.rs"), format!("&[{entries}]"))
+    for name in ["course", "scenarios"] {
+        println!("cargo::rerun-if-changed=../{name}");
+        let mut entries = String::new();
+        list(&Path::new("..").join(name), "", &mut entries)?;
+        fs::write(
+            Path::new(&out).join(format!("{name}.rs")),
+            format!("&[{entries}]"),
+        )?;
+    }
+    Ok(())
 }
 
 fn list(folder: &Path, prefix: &str, entries: &mut String) -> io::Result<()> {

@@ -1,4 +1,4 @@
-//! `quorumscope`: servers that one can hold in one's hand, without a screen.
+//! The command-line tool `quorumscope`.
 
 use std::process::ExitCode;
 

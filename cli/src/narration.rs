@@ -15,6 +15,8 @@ pub struct Narration {
     notes: usize,
     /// The clients whose lines are told; everything is told if there are none.
     clients: Vec<ClientId>,
+    /// The chosen clients that no line has concerned so far.
+    absent: Vec<ClientId>,
     /// How many commands were looked at for the writes of these clients.
     commands: usize,
 }
@@ -29,6 +31,7 @@ impl Narration {
     pub(crate) fn about(clients: &[ClientId]) -> Self {
         Self {
             clients: clients.to_vec(),
+            absent: clients.to_vec(),
             ..Self::default()
         }
     }
@@ -37,6 +40,8 @@ impl Narration {
     /// routine, and what the script says.
     pub fn go_on(&mut self, player: &Player) -> Vec<String> {
         let lines = self.new_lines(player);
+        self.absent
+            .retain(|client| !lines.iter().any(|line| is_about(line, *client)));
         let lines = lines.iter().rev().filter(|line| self.concerns(line));
         let lines: Vec<_> = lines.map(|line| (line.time, sentence(line))).collect();
         let mut events = self.new_writes(player);
@@ -57,10 +62,12 @@ impl Narration {
         told
     }
 
+    pub(crate) fn absent_clients(&self) -> &[ClientId] {
+        &self.absent
+    }
+
     fn concerns(&self, line: &LineView) -> bool {
-        let mut ends = line.who.iter().chain(&line.about.endpoints);
-        self.clients.is_empty()
-            || ends.any(|end| self.clients.iter().any(|id| *end == (*id).into()))
+        self.clients.is_empty() || self.clients.iter().any(|client| is_about(line, *client))
     }
 
     /// The recorded writes of the chosen programs. They show the data, which the story leaves out.
@@ -91,6 +98,11 @@ impl Narration {
             limit *= 2;
         }
     }
+}
+
+fn is_about(line: &LineView, client: ClientId) -> bool {
+    let mut ends = line.who.iter().chain(&line.about.endpoints);
+    ends.any(|end| *end == client.into())
 }
 
 fn sentence(line: &LineView) -> String {

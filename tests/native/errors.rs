@@ -24,10 +24,10 @@ fn a_failed_condition_says_what_is_so() {
         (WRITTEN, "expect client A holds /l", "but A follows no recipe at /l"),
         (WRITTEN, "expect client A notified /a deleted", "but A has been told of no event"),
         (WRITTEN, "expect client B connected", "but client B has not started"),
-        (WRITTEN, "until S2 crashed within 1s", "did not come about: S2 is up as follower"),
+        (WRITTEN, "until S2 crashed within 1s", "timed out after 1s: S2 is up as follower"),
         (WRITTEN, "until S1 leader for 2s within 1s", "S1 leader holds now, but not yet for 2s"),
-        (WRITTEN, "until S1 leader for 100ms and S2 leader within 1s", "did not come about: S2 is up as follower"),
-        (WRITTEN, "until not (S1 leader for 5s) and S2 leader within 1s", "did not come about: S2 is up as follower"),
+        (WRITTEN, "until S1 leader for 100ms and S2 leader within 1s", "timed out after 1s: S2 is up as follower"),
+        (WRITTEN, "until not (S1 leader for 5s) and S2 leader within 1s", "timed out after 1s: S2 is up as follower"),
         ("set file-server on", "expect file-server damaged", "but no file is stored"),
         (&format!("{RING}; client A open S2; client A lookup 40; until client A idle"), "expect client A path \"8\"", "the path was \"8 32\""),
         ("protocol cdn; client A get news; until client A idle; wait 20s", "expect fresh news", "expired on S2"),
@@ -45,7 +45,7 @@ fn a_failed_condition_says_what_is_so() {
 #[test]
 fn a_guess_gets_the_lines_that_work() {
     #[rustfmt::skip]
-    let guesses: [(&str, &str, &[&str]); 20] = [
+    let guesses: [(&str, &str, &[&str]); 25] = [
         ("until leader; request leader", "until x = 1", &["until znode /x = 1"]),
         ("until leader; request leader y=5", "until y=5 on S3", &["until znode /y = 5 on S3"]),
         ("protocol etcd; until leader; request leader", "until x=1", &["until key x = 1"]),
@@ -65,11 +65,17 @@ fn a_guess_gets_the_lines_that_work() {
         ("servers 3", "link S1 latency 200ms", &["link S1 S2 latency 200ms", "link S1 S3 latency 200ms"]),
         (RING, "expect successor N1 N8", &["expect successor S1 S2"]),
         ("seed 1", "observers 2", &["protocol zab", "set observers 2"]),
+        ("client C", "crash client C", &["client C kill"]),
+        ("client C", "client C crash", &["client C kill"]),
+        ("client C; client C kill", "restart client C", &["client C open"]),
+        ("client C", "pause client C", &["pause C"]),
+        ("servers 3", "crash server S1", &["crash S1"]),
         ("servers 3", "start A", &["client A open"]),
     ];
     for (setup, guess, meant) in guesses {
         let said = error_of(&format!("{setup}; {guess}"));
         let (_, suggestion) = said.split_once("did you mean").expect(&said);
+        let (suggestion, _) = suggestion.split_once('?').expect(&said);
         let suggested: Vec<_> = suggestion.split('"').skip(1).step_by(2).collect();
         assert_eq!(suggested, meant, "{said}");
         assert!(said.len() < 200, "{said}");

@@ -57,7 +57,7 @@ fn an_impossible_deed_says_what_would_be_possible_and_changes_nothing() {
         (
             "snapshot S1",
             "snapshot S1",
-            "S1 has nothing to take a snapshot of: nothing was applied since the snapshot at entry 1; a committed command would be",
+            "S1 has nothing to take a snapshot of: nothing was applied since the snapshot at entry 1",
         ),
         (
             "crash S1",
@@ -107,7 +107,7 @@ fn a_command_that_names_what_there_is_not_is_refused_before_anything_runs() {
         ),
         ("reconfigure S1 learner S1", "S1 is named twice"),
         ("reconfigure", "expected a server"),
-        ("reconfigure learner S2", "expected a server"),
+        ("reconfigure learner S2", "Expected a server"),
         ("transfer S1 -> S9", "expected a server (S1 to S3)"),
         ("snapshot S9", "expected a server (S1 to S3)"),
         ("transfer S1", "expected \"->\""),
@@ -124,8 +124,7 @@ fn a_command_that_names_what_there_is_not_is_refused_before_anything_runs() {
 #[test]
 fn a_server_that_has_applied_nothing_has_nothing_to_compact() {
     let (error, unchanged) = refused("pause", "snapshot S1");
-    let expected = "S1 has nothing to take a snapshot of: nothing was applied yet; a committed \
-                    command would be";
+    let expected = "S1 has nothing to take a snapshot of: nothing was applied yet";
     assert_eq!(error, expected);
     assert!(unchanged);
 }
@@ -206,7 +205,7 @@ fn a_change_of_the_ensemble_that_cannot_be_made_now_is_refused_and_says_why() {
         ),
         (
             "reconfigure S1 S2 via S2",
-            "S2 cannot change the ensemble: this server is no established leader",
+            "S2 cannot change the ensemble: this server is not an established leader",
         ),
         (
             "add S4\nadd S5\ncrash S4\ncrash S5\nreconfigure S3 S4 S5",
@@ -236,7 +235,7 @@ fn what_is_of_the_other_protocol_is_refused_with_its_place_before_anything_runs(
     ] {
         let column = line.find(word).unwrap() + 1;
         let expected = format!(
-            "line 5, column {column}: \"{word}\" is of protocol raft, and these servers run something else"
+            "line 5, column {column}: \"{word}\" is not available under this protocol; raft has it"
         );
         let error = refused_by_zab(line);
         assert!(error.contains(&expected), "{line}: {error}");
@@ -249,7 +248,7 @@ fn what_is_of_the_other_protocol_is_refused_with_its_place_before_anything_runs(
     ] {
         let error = Player::open(&format!("quorumscope 1\n{line}\n"));
         let error = error.map(drop).expect_err(line).to_string();
-        let expected = format!("\"{word}\" is of protocol zab");
+        let expected = format!("\"{word}\" is not available under this protocol; zab has it");
         assert!(error.contains(&expected), "{line}: {error}");
     }
 }

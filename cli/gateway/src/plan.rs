@@ -1,7 +1,8 @@
 //! The script that is served: its header with ZooKeeper's usual values filled in, and its steps.
 
 use quorumscope_core::ids::ClientId;
-use quorumscope_core::script::{self, Command, Error, Errors, Header, Setting, Step, is_invisible};
+use quorumscope_core::script::amend::amend;
+use quorumscope_core::script::{self, Command, Errors, Header, Setting, Step};
 use quorumscope_core::server::Protocol;
 use quorumscope_core::sim::Settings;
 use thiserror::Error;
@@ -37,6 +38,8 @@ const FAST: [&str; 3] = ["latency 1us", "client-latency 1us", "storage 0ms"];
 pub struct Options {
     /// The protocol, if the script names none. The default is Zab.
     pub protocol: Option<Protocol>,
+    /// The number of servers, which replaces the script's.
+    pub servers: Option<u16>,
     /// Messages and disks take no time, unless a setting gives their delays.
     pub fast: bool,
     /// Settings that replace those of the script.
@@ -81,7 +84,7 @@ pub enum PlanError {
     Traffic(u32),
     /// The text is to be served again, but this line is none of a recording.
     #[error(
-        "line {0} is no command with a time, so this is no recording. Serve it without --again"
+        "line {0} is not a timed command, so this is not a recording. Serve it without --again"
     )]
     NotRecorded(u32),
     /// The text is to be served again, but no program connects in it.
@@ -111,11 +114,14 @@ impl Plan {
     pub fn read_with(text: &str, options: &Options) -> Result<Self, PlanError> {
         let Options { protocol, fast, .. } = *options;
         let (lines, words): (Vec<_>, Vec<_>) = text.lines().map(with_stand_in).unzip();
-        let (text, own_line) = with_ensemble(&lines.join("\n"), protocol.unwrap_or(Protocol::Zab));
-        let (mut script, _) = script::read(&text).map_err(|mut errors| {
-            for Error { line, .. } in &mut errors.errors {
-                *line = own_line(*line);
-            }
+        let servers = options.servers.map(|count| format!("servers {count}"));
+        let defaults = [
+            format!("protocol {}", protocol.unwrap_or(Protocol::Zab).name()),
+            "servers 3".to_owned(),
+        ];
+        let (text, map) = amend(&lines.join("\n"), servers.as_slice(), &defaults);
+        let (mut script, _) = script::read(&text).map_err(|errors| {
+            let errors = map.restore(errors);
             let misuse = errors.errors.first().filter(|error| {
                 let text = lines.get((error.line as usize).saturating_sub(1));
                 text.is_some_and(|text| misuses_fired(text, error))
@@ -132,7 +138,7 @@ impl Plan {
             return Err(PlanError::OtherProtocol(chosen));
         }
         for step in &mut script.steps {
-            step.line = own_line(step.line);
+            step.line = map.original(step.line);
         }
         let (mut steps, mut rerun) = (Vec::new(), Rerun::default());
         if options.again {
@@ -191,31 +197,4 @@ impl Plan {
 /// Whether a step speaks for a program. Only the program's connection may do that.
 pub(crate) fn is_traffic(step: &Step) -> bool {
     matches!(step, Step::Command { command: Command::Program { action, .. }, .. } if !action.is_fault())
-}
-
-/// Adds the lines `protocol` and `servers` if they are missing, because the parser judges all other lines by them.
-/// The function takes a line of the new text back to the user's.
-fn with_ensemble(text: &str, protocol: Protocol) -> (String, impl Fn(u32) -> u32 + use<>) {
-    let mut lines: Vec<&str> = text.lines().collect();
-    let find = |word: &str| {
-        lines.iter().position(|line| {
-            let mut words = line.split(|c: char| c.is_whitespace() || is_invisible(c));
-            words.find(|it| !it.is_empty()) == Some(word)
-        })
-    };
-    let place = find("quorumscope").map_or(0, |line| line + 1);
-    let protocol = format!("protocol {}", protocol.name());
-    let missing = [("protocol", protocol.as_str()), ("servers", "servers 3")];
-    let missing = missing.into_iter().filter(|it| find(it.0).is_none());
-    let added: Vec<&str> = missing.map(|it| it.1).collect();
-    let (before, count) = (place as u32, added.len() as u32);
-    lines.splice(place..place, added);
-    let own_line = move |line: u32| {
-        if line <= before {
-            line
-        } else {
-            line.saturating_sub(count).max(before + 1)
-        }
-    };
-    (lines.join("\n"), own_line)
 }

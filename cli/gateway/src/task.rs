@@ -143,7 +143,7 @@ impl Task {
                 let actual =
                     (!is_about_faults).then(|| format!(": {}", what_is_so(condition, run.seen())));
                 Err(format!(
-                    "{awaited} did not come about in {limit}{}",
+                    "`until {awaited}` timed out after {limit}{}",
                     actual.unwrap_or_default()
                 ))
             }

@@ -90,7 +90,7 @@ impl Record {
         let text = read_path(file, MAX_FILE_BYTES);
         let text = text.map_err(|error| format!("{}: {error}", file.display()))?;
         serde_json::from_str(&text).map_err(|error| {
-            let what = "this is no file that `quorumscope check --save` has written";
+            let what = "this file was not written by `quorumscope check --save`";
             format!("{}:{}: {what}: {error}", file.display(), error.line())
         })
     }
@@ -122,7 +122,7 @@ impl Record {
         );
         if then.answers != now.answers {
             let [then, now] = [then, now].map(|ran| ran.answers.join(", "));
-            what = format!("{what} Right was {then}, and now it is {now}.");
+            what = format!("{what} The right answer was {then}, and now it is {now}.");
         }
         if then.state != now.state {
             what = format!("{what} It ended with: {} Now: {}", then.state, now.state);

@@ -367,7 +367,7 @@ fn has_name(document: &Document, name: &str) -> bool {
 fn no_name(name: &str, document: &Document) -> String {
     if name.contains(' ') {
         return format!(
-            "`#{name}` is no place on this page. If the link should do something, put a colon behind the name of its figure: `#fig-1: crash leader`."
+            "`#{name}` is not an anchor on this page. If the link should do something, put a colon after the name of its figure: `#fig-1: crash leader`."
         );
     }
     let headings = document.headings.iter().cloned();

@@ -64,7 +64,7 @@ fn misnamed_page(source: &Source) -> Option<String> {
             .any(|start| line.trim_start().starts_with(start))
     };
     let line = source.text.lines().position(is_markup)? + 1;
-    let what = "this looks like a page, but the file's ending makes it a script. The name of a page ends in .md, .qmd, \
+    let what = "this looks like a page, but the file's extension makes it a script. The name of a page ends in .md, .qmd, \
                 .Rmd, .mdx or .html. For another format, check the HTML that your site builds";
     Some(source.at(line as u32, what))
 }

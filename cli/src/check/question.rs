@@ -33,7 +33,7 @@ impl Judged {
         let Direction {
             cues, is_eventful, ..
         } = &self.direction;
-        let mut lines = vec![format!("right is {}", self.right)];
+        let mut lines = vec![format!("the right answer is {}", self.right)];
         for (place, cue) in cues.iter().enumerate() {
             lines.push(format!("          {}. {}", place + 1, cue.text));
             lines.extend(cue.why.iter().map(|why| format!("             {why}")));
@@ -80,7 +80,7 @@ pub(super) fn judge(
     if question.text.text().is_empty() {
         mistakes.push(Mistake::new(
             question.at,
-            "Here is nothing to read. Put the text into quotation marks.",
+            "The text is missing. Put it in quotation marks.",
         ));
     }
     mistakes.extend(unknown_name(&question.because));
@@ -169,13 +169,14 @@ fn read_choices(
 ) -> Option<Vec<Condition>> {
     let before = mistakes.len();
     if question.choices.len() < 2 {
-        let what = "A question has two choices at least: `choice \"Yes\" if leader because \"…\"`.";
+        let what =
+            "A question needs at least two choices: `choice \"Yes\" if leader because \"…\"`.";
         mistakes.push(Mistake::new(question.at, what));
     }
     let mut conditions = Vec::new();
     for choice in &question.choices {
         let Some(written) = &choice.condition else {
-            let what = "This choice does not say when it is right. Put `right`, `wrong`, or `if` and a condition behind its text.";
+            let what = "This choice does not say when it is right. Put `right`, `wrong`, or `if` and a condition after its text.";
             mistakes.push(Mistake::new(choice.text.start(), what));
             continue;
         };
@@ -220,7 +221,7 @@ fn unknown_name(because: &Passage) -> Option<Mistake> {
     });
     let (at, name) = names.into_iter().find(|(_, name)| !NAMES.contains(name))?;
     let what = format!(
-        "{{{name}}} stands for nothing. There are {{{}}}.",
+        "{{{name}}} is not a placeholder. Use {{{}}}.",
         NAMES.join("}, {")
     );
     Some(Mistake::new(because.origin(at), what))
@@ -276,7 +277,7 @@ fn try_solution(question: &Question, start: &Player, goal: &Goal, mistakes: &mut
         }
         Err((None, error)) => {
             let what = format!(
-                "The task is not done by this solution: {error}. Change the lines `run` or the condition behind `until`."
+                "The task is not done by this solution: {error}. Change the lines `run` or the condition after `until`."
             );
             mistakes.push(Mistake::new(last.start(), what));
         }

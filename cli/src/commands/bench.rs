@@ -15,7 +15,7 @@ use crate::{Verdict, print_line, seconds};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Bench {
-    /// Print the figures as JSON.
+    /// Print the measurements as JSON.
     #[arg(long)]
     json: bool,
 }

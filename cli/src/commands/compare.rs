@@ -11,12 +11,12 @@ use crate::{Verdict, print_line};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Compare {
-    /// The script; - is the standard input.
+    /// The script: a file, a link, a scenario, or - for the standard input.
     file: String,
     /// Run until this simulated time, such as 2s or 350ms, whether the script ends before or after.
     #[arg(long, value_name = "TIME", value_parser = time)]
     until: Option<Time>,
-    /// Print the figures and the changes of leader as JSON.
+    /// Print the measurements and the changes of leader as JSON.
     #[arg(long)]
     json: bool,
 }
@@ -53,7 +53,10 @@ pub(crate) fn compare(task: &Compare) -> Result<Verdict, String> {
     }
     for left in comparison.left(&player) {
         let at = left.at.map(|at| format!("at {at} ")).unwrap_or_default();
-        eprintln!("not done to the other: {at}{}: {}", left.line, left.why);
+        eprintln!(
+            "skipped under the other protocol: {at}{}: {}",
+            left.line, left.why
+        );
     }
     Ok(Verdict::of(!violated))
 }

@@ -14,21 +14,21 @@ use crate::{Verdict, print_line};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Conform {
-    /// The traces, an object a line.
+    /// The traces, one JSON object per line.
     file: String,
-    /// What the servers run.
+    /// The protocol that the servers run.
     #[arg(long, value_parser = one_of(&protocols()), default_value_t)]
     protocol: Protocol,
-    /// How many servers the scenarios of one server run on; those of three run on at least three.
+    /// Run single-server scenarios on this many servers. Three-server scenarios get at least three.
     #[arg(long, value_parser = value_parser!(u16).range(1..=i64::from(MAX_SERVERS)))]
     servers: Option<u16>,
     /// Replay the scenario of this name only.
     #[arg(long, value_name = "NAME")]
     only: Option<String>,
-    /// Print every scenario and all that was seen.
+    /// Print every scenario and all its results.
     #[arg(long)]
     verbose: bool,
-    /// Write what was seen to this file, in the form of the traces.
+    /// Write the simulator's results to this file as a trace.
     #[arg(long, value_name = "OUT")]
     trace: Option<String>,
 }

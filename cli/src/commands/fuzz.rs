@@ -5,28 +5,26 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use clap::value_parser;
 use indicatif::{HumanCount, ProgressBar, ProgressDrawTarget, ProgressStyle};
 use quorumscope_core::raft::Variant;
 use quorumscope_core::script::Setting;
-use quorumscope_core::script::limits::MAX_SERVERS;
 use quorumscope_core::server::Protocol;
 use quorumscope_core::sim::Settings;
 
 use super::link;
-use super::values::{duration, one_of};
+use super::values::{duration, one_of, servers};
 use crate::fuzz::results::{Report, ResultError};
 use crate::fuzz::trial::{run_seed_with, script_of_seed, shows};
 use crate::fuzz::{Finding, Options, Outcome, pool};
 use crate::fuzz::{Seeds, Share};
-use crate::{Verdict, print_line};
+use crate::{Verdict, print_error, print_line};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Fuzz {
-    /// The seeds, half open: 0..1000 is a thousand seeds.
-    #[arg(long, value_name = "A..B", value_parser = seeds)]
+    /// A number of seeds from 0, or a range that excludes its end: 7..8 is only seed 7.
+    #[arg(long, value_name = "COUNT|A..B", value_parser = seeds, default_value = "100")]
     seeds: Range<u64>,
-    /// What the servers run.
+    /// The protocol that the servers run.
     #[arg(long, value_parser = one_of(&Protocol::NAMES), default_value_t)]
     protocol: Protocol,
     /// Switch this rule off; may be given more than once.
@@ -35,28 +33,28 @@ pub(crate) struct Fuzz {
     /// Run Raft with this classic mistake.
     #[arg(long, value_name = "NAME", value_parser = one_of(Variant::NAMES))]
     variant: Option<Variant>,
-    /// Whether a new Raft leader appends a no-op; on unless you say otherwise.
+    /// Whether a new Raft leader appends a no-op; on by default.
     #[arg(long, value_name = "SWITCH", value_parser = one_of(&[("on", true), ("off", false)]))]
     no_op: Option<bool>,
-    /// How many servers there are, instead of what each seed says.
-    #[arg(long, value_parser = value_parser!(u16).range(1..=i64::from(MAX_SERVERS)))]
+    /// The number of servers; by default, it varies with the seed.
+    #[arg(long, value_name = "N", value_parser = servers())]
     servers: Option<u16>,
-    /// How long the faults of one run go on, in simulated time.
+    /// How long the faults of one run last, in simulated time.
     #[arg(long, value_parser = duration, default_value = "8s")]
     duration: quorumscope_core::time::Duration,
-    /// Run all seeds, instead of ending with the lowest that goes wrong.
+    /// Run all seeds, instead of stopping at the first that fails.
     #[arg(long)]
     keep_going: bool,
-    /// Run this share of the seeds only: 0/64 to 63/64 are a range for 64 machines.
+    /// Run this share of the seeds only: 0/64 to 63/64 split the seeds among 64 machines.
     #[arg(long, value_name = "I/N", default_value = "0/1")]
     partition: Share,
-    /// Keep the result in this file while it grows; if it is there, go on where it was.
+    /// Save progress in this file, and resume from it if it exists.
     #[arg(long, value_name = "FILE")]
     resume: Option<PathBuf>,
     /// Print the result as JSON, which `merge` adds up.
     #[arg(long)]
     json: bool,
-    /// Print the run of the first seed as a script, instead of judging the seeds.
+    /// Print the run of the first seed as a script, instead of checking the seeds.
     #[arg(long, conflicts_with_all = ["json", "resume", "partition", "keep_going"])]
     script: bool,
     /// The address of the page, for links.
@@ -98,6 +96,12 @@ pub(crate) fn fuzz(task: &Fuzz) -> Result<Verdict, String> {
     }
     let run_seed = |seed| run_seed_with(seed, &options, &changes);
     if task.script {
+        let Range { start, end } = task.seeds;
+        if end - start > 1 {
+            print_error(&format!(
+                "note: this is the run of seed {start}. To choose another, give a range such as --seeds 7..8"
+            ));
+        }
         print_line(script_of_seed(task.seeds.start, &options, &changes).trim_end());
         return Ok(Verdict::Held);
     }
@@ -188,6 +192,9 @@ pub(super) fn print(report: &Report, as_json: bool, page: &str) {
         print_finding(finding, page);
     }
     print_summary(report);
+    if !report.findings.is_empty() {
+        link::hint_at_page(page);
+    }
 }
 
 fn print_finding(finding: &Finding, page: &str) {
@@ -202,7 +209,7 @@ fn print_finding(finding: &Finding, page: &str) {
         "seed {seed}: {property} is violated at {time}: {what}"
     ));
     if !shows(finding) {
-        print_line("the script below does not show it again: this is a fault of the fuzzer");
+        print_line("the script below does not reproduce it: this is a bug in the fuzzer");
     }
     print_line(&format!("\n{}\n", script.trim_end()));
     print_line(&format!("{}\n", link::url(page, script)));
@@ -235,7 +242,7 @@ fn print_summary(report: &Report) {
         return print_findings(report);
     }
     print_line(&format!(
-        "{} faults and acts of clients, {} leaders elected, {} entries committed",
+        "{} faults and client actions, {} leaders elected, {} entries committed",
         count(tally.commands),
         count(tally.leaders),
         count(tally.entries),
@@ -274,14 +281,12 @@ fn print_findings(report: &Report) {
     }
 }
 
-/// `0..1000`.
+/// `1000` or `0..1000`.
 fn seeds(text: &str) -> Result<Range<u64>, String> {
-    let ends = text
-        .split_once("..")
-        .and_then(|(first, end)| Some((first.parse().ok()?, end.parse().ok()?)));
-    match ends {
+    let (first, end) = text.split_once("..").unwrap_or(("0", text));
+    match first.parse::<u64>().ok().zip(end.parse().ok()) {
         Some((first, end)) if first < end => Ok(first..end),
-        Some(_) => Err("a range of seeds is half open, so its end is above its beginning".into()),
-        None => Err("expected a range such as 0..1000".into()),
+        Some(_) => Err("this selects no seed. A range is half open, so 7..8 is seed 7".into()),
+        None => Err("expected a count such as 1000, or a range such as 0..1000".into()),
     }
 }

@@ -22,7 +22,7 @@ pub(crate) struct Grade {
     /// Your course folder, for links to its assignments.
     #[arg(long, value_name = "FOLDER")]
     course: Option<PathBuf>,
-    /// The assignment that is graded. A link to any other paper gets no score. Without this option, it gets a note.
+    /// The assignment that is graded. A link to any other assignment gets no score. Without this option, it gets a note.
     #[arg(long, value_name = "NAME")]
     assignment: Option<String>,
     /// Confirm that the choices marked `right` or `wrong` are still in the order in which you published them.

@@ -1,9 +1,12 @@
 //! Scripts as links, and back.
 
-use quorumscope_core::script::link::{decode, encode};
+use std::io::{IsTerminal, stdout};
 
-use crate::source::Source;
-use crate::{Verdict, print_line};
+use quorumscope_core::script::link::encode;
+
+use super::script::ScriptArgs;
+use crate::source::locate::{FRAGMENT, script_of};
+use crate::{Verdict, print_error, print_line};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Unlink {
@@ -13,15 +16,21 @@ pub(crate) struct Unlink {
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Link {
-    /// The script; - is the standard input.
-    file: String,
+    #[command(flatten)]
+    script: ScriptArgs,
     /// The address of the page.
     #[arg(long, value_name = "URL", default_value = "index.html")]
     page: String,
 }
 
-/// What stands before the script in the fragment of a link.
-const FRAGMENT: &str = "run=";
+/// Tells a person that a link to a relative `page` does not open as it is. A program that reads the link gets no hint.
+pub(super) fn hint_at_page(page: &str) {
+    if !page.contains("://") && stdout().is_terminal() {
+        print_error(
+            "note: for a complete link, add --page with the address of your site or of `quorumscope course`",
+        );
+    }
+}
 
 /// The link that opens `page` with a script.
 pub(crate) fn url(page: &str, text: &str) -> String {
@@ -29,36 +38,19 @@ pub(crate) fn url(page: &str, text: &str) -> String {
 }
 
 pub(crate) fn link(task: &Link) -> Result<Verdict, String> {
-    let source = Source::read(&task.file)?;
+    let source = task.script.read()?;
     if task.page.contains('#') {
-        return Err(format!("{}: the address of a page holds no #", task.page));
+        return Err(format!("{}: --page needs an address with no #", task.page));
     }
     source.open()?;
     print_line(&url(&task.page, &source.text));
+    hint_at_page(&task.page);
     Ok(Verdict::Held)
 }
 
 pub(crate) fn unlink(task: &Unlink) -> Result<Verdict, String> {
     print_line(script_of(&task.url)?.trim_end());
     Ok(Verdict::Held)
-}
-
-/// The script that a link, or the part of it after `#run=`, holds.
-fn script_of(url: &str) -> Result<String, String> {
-    let code = match url.split_once('#') {
-        Some((_, fragment)) => fragment
-            .split('&')
-            .find_map(|part| part.strip_prefix(FRAGMENT))
-            .ok_or("this link holds no script: there is no #run= in it")?,
-        None if url.contains([':', '/', '.']) => {
-            return Err("this link holds no script: there is no #run= in it".into());
-        }
-        None => url.strip_prefix(FRAGMENT).unwrap_or(url),
-    };
-    if code.is_empty() {
-        return Err("this link holds no script: nothing follows #run=".into());
-    }
-    decode(code).map_err(|error| error.to_string())
 }
 
 #[cfg(test)]

@@ -16,22 +16,32 @@ mod path;
 mod picture;
 mod rules;
 mod run;
+mod script;
 mod serve;
 mod shrink;
 mod sweep;
 mod trace;
 mod values;
 
-use clap::{Parser, Subcommand};
+use clap::{CommandFactory, Parser, Subcommand};
+use clap_complete::Shell;
 
-use crate::{Verdict, print_error};
+use crate::{Verdict, print_error, print_line};
 
-/// Runs, checks, fuzzes and measures clusters of coordination servers without a screen.
-///
-/// Exit codes: 0 when everything held, 1 when an expectation failed or a property was violated, 2
-/// on wrong usage or a script that cannot be read.
+const NAME: &str = "quorumscope";
+
+const ABOUT: &str = "\
+Simulates and visualizes Raft, ZooKeeper's Zab and other distributed protocols.
+
+Examples:
+  quorumscope course --open=laboratory   Open the laboratory in your browser
+  quorumscope run leader-crash           Run a built-in scenario and print its events
+  quorumscope serve --servers 5          Start an ensemble for real ZooKeeper clients";
+
+const EXIT_CODES: &str = "Exit codes: 0 for success, 1 for a failed expectation or a violated property, 2 for wrong usage or unreadable input.";
+
 #[derive(Parser, Debug)]
-#[command(name = "quorumscope", version, about)]
+#[command(name = NAME, version, about = ABOUT, after_help = EXIT_CODES)]
 struct Args {
     #[command(subcommand)]
     task: Task,
@@ -39,21 +49,21 @@ struct Args {
 
 #[derive(Subcommand, Debug)]
 enum Task {
-    /// Runs a script to its end and tells what happened.
+    /// Runs a script to its end and prints its events.
     Run(run::Run),
-    /// Runs a script, and follows the requests of a client to their ends.
+    /// Runs a script, and follows each request of a client through the cluster.
     Path(path::Path),
     /// Runs an ensemble in real time, for real ZooKeeper clients to connect to.
     Serve(serve::Serve),
-    /// Serves the course or your own chapters, and the manual. It can also write the site.
+    /// Serves the laboratory, the manual, and the course or your own chapters. It can also write the site.
     Course(course::Course),
     /// Writes a new course folder with a working example.
     New(new::New),
     /// Lists the built-in chapters, or writes one out for editing.
     Chapter(chapter::Chapter),
-    /// Checks scripts and the pages of a course, and says everything that is wrong with them.
+    /// Checks scripts and the pages of a course, and reports all errors.
     Check(check::Check),
-    /// Runs a script under both protocols and says in what they differ.
+    /// Runs a script under Raft and Zab, and compares the results.
     Compare(compare::Compare),
     /// Draws what a figure shows as SVG, PNG or PDF, for papers, slides and handouts.
     Picture(picture::Picture),
@@ -67,9 +77,9 @@ enum Task {
     Sweep(sweep::Args),
     /// Finds a much shorter script that violates the same property.
     Shrink(shrink::Shrink),
-    /// Adds up the results of `fuzz`, one for each share of the seeds.
+    /// Combines the results of several `fuzz --partition` runs.
     Merge(merge::Merge),
-    /// Judges the examinations or assignments of a class from the links that were handed in.
+    /// Grades a class's examinations or assignments from the submitted links.
     Grade(grade::Grade),
     /// Lists the rules that can be switched off.
     Rules(rules::Rules),
@@ -77,8 +87,13 @@ enum Task {
     Bench(bench::Bench),
     /// Checks traces of your own Raft, and shows the first rule that each breaks.
     Trace(trace::Args),
-    /// Replays traces recorded from ZooKeeper or etcd and says what differs.
+    /// Replays traces recorded from ZooKeeper or etcd, and reports the differences.
     Conform(conform::Conform),
+    /// Prints a script that completes commands and options in your shell.
+    Completions {
+        /// The shell. In bash, for example: source <(quorumscope completions bash).
+        shell: Shell,
+    },
     /// Archives the built-in questions of this release, so that later releases can score its hand-ins.
     #[command(hide = true)]
     ArchiveQuestions(archive_questions::Args),
@@ -107,10 +122,29 @@ pub(crate) fn run() -> Verdict {
         Task::Bench(task) => Ok(bench::bench(&task)),
         Task::Trace(task) => Ok(trace::trace(&task)),
         Task::Conform(task) => conform::conform(&task),
+        Task::Completions { shell } => Ok(completions(shell)),
         Task::ArchiveQuestions(task) => archive_questions::run(&task),
     };
     outcome.unwrap_or_else(|error| {
-        print_error(&error);
+        print_failure(&error);
         Verdict::Unusable
     })
+}
+
+/// Prints the error that ends a command, with the same prefix as clap's errors. An error that begins with `FILE:LINE:`
+/// gets no prefix, because editors jump to such places.
+fn print_failure(error: &str) {
+    let place = error
+        .split_once(": ")
+        .and_then(|(place, _)| place.rsplit_once(':'));
+    let has_line = place.is_some_and(|(_, line)| line.parse::<u32>().is_ok());
+    print_error(&format!("{}{error}", if has_line { "" } else { "error: " }));
+}
+
+fn completions(shell: Shell) -> Verdict {
+    // The generator panics if it writes to a closed pipe.
+    let mut script = Vec::new();
+    clap_complete::generate(shell, &mut Args::command(), NAME, &mut script);
+    print_line(String::from_utf8_lossy(&script).trim_end());
+    Verdict::Held
 }

@@ -1,21 +1,22 @@
 //! `quorumscope path`: follows the requests of a client to their ends.
 
 use quorumscope_core::history::{Follower, Player};
-use quorumscope_core::ids::ClientId;
+use quorumscope_core::ids::{ClientId, ServerId};
+use quorumscope_core::script::limits::MAX_SERVERS;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::{PathView, Subject};
 use serde::Serialize;
 
+use super::script::ScriptArgs;
 use super::values::{client, time};
 use crate::run::{complaints, release_notice, run_to_end};
-use crate::source::Source;
 use crate::{Verdict, print_line};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Path {
-    /// The script; - is the standard input.
-    file: String,
-    /// The client, such as A, or the word `request` for the writes of that command.
+    #[command(flatten)]
+    script: ScriptArgs,
+    /// A client such as A. For the writes of the command `request`: a server such as S1, or `request` for all.
     #[arg(value_parser = sender)]
     client: Sender,
     /// Follow only this request. The first request is 1.
@@ -28,15 +29,39 @@ pub(crate) struct Path {
     json: bool,
 }
 
-/// A client, or none for the writes of the command `request`.
+/// Whose requests are followed.
 #[derive(Clone, Copy, Debug)]
-struct Sender(Option<ClientId>);
+enum Sender {
+    Client(ClientId),
+    /// The writes of the command `request`: to this server, or to any.
+    Script(Option<ServerId>),
+}
 
-fn sender(text: &str) -> Result<Sender, String> {
-    let client = (text != "request").then(|| client(text)).transpose();
-    client
-        .map(Sender)
-        .map_err(|error| format!("{error}; `request` follows the writes without a client"))
+fn sender(text: &str) -> Result<Sender, &'static str> {
+    let server = (1..=MAX_SERVERS)
+        .map(ServerId::new)
+        .find(|server| server.to_string() == text);
+    if server.is_some() || matches!(text, "request" | "leader") {
+        return Ok(Sender::Script(server));
+    }
+    client(text).map(Sender::Client).or(Err(
+        "expected a client such as A, a server such as S1, or the word `request`",
+    ))
+}
+
+/// The writes that the command `request` has handed to a server.
+fn requests_to(player: &Player, server: ServerId) -> Result<Vec<(Subject, String)>, String> {
+    let mut requests = player.direct_requests();
+    requests.retain(|(subject, _)| {
+        let steps = follow(player, *subject).steps;
+        steps.first().is_some_and(|step| step.at == server.into())
+    });
+    if requests.is_empty() {
+        return Err(format!(
+            "no `request` has gone to {server}. Name a client, or use the word `request` for all servers"
+        ));
+    }
+    Ok(requests)
 }
 
 #[derive(Serialize)]
@@ -49,8 +74,8 @@ struct Followed {
 }
 
 pub(crate) fn run(task: &Path) -> Result<Verdict, String> {
-    let source = Source::read(&task.file)?;
-    let (mut player, name, client) = (source.open()?, &source.name, task.client.0);
+    let source = task.script.read()?;
+    let (mut player, name, client) = (source.open()?, &source.name, task.client);
     if let Some(notice) = release_notice(&player) {
         eprintln!("{name}: {notice}");
     }
@@ -60,12 +85,13 @@ pub(crate) fn run(task: &Path) -> Result<Verdict, String> {
         eprintln!("{line}");
     }
     let (sender, requests) = match client {
-        Some(client) => {
+        Sender::Client(client) => {
             let requests = player.requests(client).into_iter();
             let requests = requests.map(|(id, text)| (Subject::Request(id), text));
             (format!("client {client}"), requests.collect())
         }
-        None => ("the script".to_owned(), player.direct_requests()),
+        Sender::Script(Some(server)) => (server.to_string(), requests_to(&player, server)?),
+        Sender::Script(None) => ("the script".to_owned(), player.direct_requests()),
     };
     match (requests.len(), task.request) {
         (0, _) => {
@@ -106,14 +132,17 @@ fn follow(player: &Player, subject: Subject) -> PathView {
 }
 
 fn print(
-    client: Option<ClientId>,
+    sender: Sender,
     Followed {
         place,
         operation,
         path,
     }: &Followed,
 ) {
-    let whose = client.map_or(String::new(), |client| format!(" of {client}"));
+    let whose = match sender {
+        Sender::Client(client) => format!(" of {client}"),
+        Sender::Script(_) => String::new(),
+    };
     print_line(&format!("Request {place}{whose}: {operation}"));
     for (number, step) in (1..).zip(&path.steps) {
         print_line(&format!(

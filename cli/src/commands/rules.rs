@@ -13,9 +13,9 @@ use crate::{Verdict, print_line};
 pub(crate) struct Rules {
     /// The protocol whose rules are listed, with those of the service that runs on it; `service` lists only those of
     /// ZooKeeper's service.
-    #[arg(value_parser = rules_of())]
+    #[arg(value_name = "PROTOCOL", value_parser = rules_of())]
     of: RulesOf,
-    /// Only the names, one a line.
+    /// Print only the names, one per line.
     #[arg(long)]
     names: bool,
 }

@@ -7,6 +7,7 @@ use quorumscope_core::ids::ClientId;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::{state_of, suggestions_of};
 
+use super::script::ScriptArgs;
 use super::values::{client, time};
 use crate::narration::Narration;
 use crate::run::{Finished, complaints, release_notice, run_to_end, undecided};
@@ -15,12 +16,12 @@ use crate::{Verdict, print_line, raft_trace};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Run {
-    /// The script; - is the standard input.
-    file: String,
+    #[command(flatten)]
+    script: ScriptArgs,
     /// Run until this simulated time, such as 2s or 350ms, whether the script ends before or after.
     #[arg(long, value_name = "TIME", value_parser = time)]
     until: Option<Time>,
-    /// Print the cluster at the end as JSON, instead of what happened.
+    /// Print the final state as JSON, instead of the events.
     #[arg(long)]
     json: bool,
     /// Print what the cluster waits for at the end and what could be tried next, instead of what
@@ -30,7 +31,7 @@ pub(crate) struct Run {
     /// Print only what concerns this client, and the data that it writes. May be given more than once.
     #[arg(long, value_name = "NAME", value_parser = client, conflicts_with_all = ["json", "state"])]
     client: Vec<ClientId>,
-    /// End with a verdict, and print what happened only for --client. An empty file is refused.
+    /// End with a verdict, and print events only for --client. An empty file is refused.
     #[arg(long, conflicts_with = "json")]
     verdict: bool,
     /// Also write the run to this file as a Raft trace, which `quorumscope trace` reads.
@@ -39,15 +40,15 @@ pub(crate) struct Run {
 }
 
 pub(crate) fn run(task: &Run) -> Result<Verdict, String> {
-    let source = Source::read(&task.file)?;
+    let source = task.script.read()?;
     let (mut player, name) = (source.open()?, &source.name);
     // An empty script is a default cluster, but an empty file is more often a recording that was lost.
-    if source.text.trim().is_empty() {
+    if source.is_blank {
         if task.verdict {
             return Err(format!(
                 "{name}: the file is empty, so there is nothing to judge"
             ));
-        } else if task.file != "-" {
+        } else if task.script.file != "-" {
             eprintln!("{name}: warning: the file is empty, so nothing is replayed");
         }
     }
@@ -67,6 +68,9 @@ pub(crate) fn run(task: &Run) -> Result<Verdict, String> {
             }
         }
     });
+    for client in narration.absent_clients() {
+        eprintln!("{name}: warning: client {client} never appears in this run");
+    }
     if task.json {
         let view = serde_json::to_string_pretty(&player.whole_view());
         print_line(&view.expect("a view has no map whose keys are not text"));

@@ -15,7 +15,7 @@ use crate::{Verdict, print_line};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// The script; - is the standard input. Its last `wait` or `until` is measured.
+    /// The script: a file, a link, a scenario, or - for the standard input. Its last `wait` or `until` is measured.
     file: String,
     /// MEASURE by SETTING VALUE… [and SETTING VALUE…] [seeds COUNT|FIRST..END], such as: downtime by servers 3 5 7 seeds 20.
     /// The measures are throughput, latency, served, downtime, time and messages.

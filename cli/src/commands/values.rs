@@ -2,6 +2,7 @@
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use quorumscope_core::ids::ClientId;
+use quorumscope_core::script::limits::MAX_SERVERS;
 use quorumscope_core::script::parse_duration;
 use quorumscope_core::server::Protocol;
 use quorumscope_core::time::{Duration, Time};
@@ -20,6 +21,10 @@ pub(super) fn one_of<T: Copy + Send + Sync + 'static>(
         let row = table.iter().find(|(name, _)| *name == word);
         row.map(|(_, value)| *value).ok_or(word)
     })
+}
+
+pub(super) fn servers() -> impl TypedValueParser<Value = u16> {
+    clap::value_parser!(u16).range(1..=i64::from(MAX_SERVERS))
 }
 
 pub(super) fn named(name: String) -> Result<Protocol, String> {

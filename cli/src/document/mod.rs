@@ -220,7 +220,7 @@ impl Document {
                 } else {
                     "it has spaces. Put its target between `<` and `>`: [crash S1](<#fig-1: crash S1>)."
                 };
-                let what = format!("This is no link for Markdown: {cure}");
+                let what = format!("Markdown does not read this as a link: {cure}");
                 self.mistakes.push(Mistake::new(text.origin(at + 2), what));
             }
         }

@@ -171,7 +171,7 @@ fn reasoned(rest: &Passage) -> (Passage, Passage) {
 pub(super) fn wrong_delay(line: &Line) -> Option<Mistake> {
     let (_, rest) = quoted(&line.value);
     if line.word == LOST && after_if(&rest).is_none() {
-        let what = "A line `lost` says when the goal is out of reach. Put `if` and a condition behind its text.";
+        let what = "A line `lost` says when the goal is out of reach. Put `if` and a condition after its text.";
         return Some(Mistake::new(line.at, what));
     }
     if line.word != "hint" || after_if(&rest).is_some() {

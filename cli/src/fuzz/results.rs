@@ -155,7 +155,7 @@ impl Report {
         if seeds(&self) != seeds(&kept) {
             let theirs = seeds(&kept).first().map(Seeds::to_string);
             return Err(ResultError::OtherRuns(format!(
-                "it is of the seeds {}",
+                "it covers the seeds {}",
                 theirs.unwrap_or_default()
             )));
         }

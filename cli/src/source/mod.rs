@@ -1,29 +1,29 @@
 //! Scripts from files, and what is wrong with them, each with its place.
 
 mod decode;
+pub(crate) mod locate;
 
 use std::fmt::Display;
 use std::path::Path;
 
 use quorumscope_core::history::Player;
-use quorumscope_core::script::limits::MAX_SCRIPT_BYTES;
+use quorumscope_core::script::amend::{LineMap, amend, without_digest};
 use quorumscope_core::script::{self, Errors, Script, Step};
 
 pub(crate) use decode::{Decoded, MAX_FILE_BYTES, ReadError};
+pub(crate) use locate::read;
 
 /// A script that was read, with the name under which errors speak of it.
 pub(crate) struct Source {
     pub(crate) name: String,
     pub(crate) text: String,
+    /// Whether the text was blank before any header line was added.
+    pub(crate) is_blank: bool,
     script: Result<Script, Errors>,
+    lines: LineMap,
 }
 
-/// The name of a file in messages, and its text; `-` is the standard input.
-pub(crate) fn read(file: &str) -> Result<(&str, String), String> {
-    read_with_limit(file, MAX_SCRIPT_BYTES)
-}
-
-/// Like [`read`], for input of at most `limit` bytes.
+/// The name of a file in messages, and its text of at most `limit` bytes; `-` is the standard input.
 pub(crate) fn read_with_limit(file: &str, limit: usize) -> Result<(&str, String), String> {
     let (name, decoded) = if file == "-" {
         (
@@ -43,7 +43,7 @@ pub(crate) fn read_path(path: &Path, limit: usize) -> Result<String, ReadError> 
 }
 
 impl Source {
-    /// Reads a file, or the standard input for `-`.
+    /// Reads a file, a link, a scenario, or the standard input for `-`.
     pub(crate) fn read(file: &str) -> Result<Self, String> {
         let (name, text) = read(file)?;
         Ok(Self::new(name, text))
@@ -54,7 +54,26 @@ impl Source {
         Self {
             name: name.to_owned(),
             script: script::read(&text).map(|(script, _)| script),
+            is_blank: text.trim().is_empty(),
+            lines: LineMap::default(),
             text,
+        }
+    }
+
+    /// The script with these header lines instead of its own. Messages keep the file's line numbers.
+    pub(crate) fn with_header(self, overrides: &[String]) -> Self {
+        if overrides.is_empty() {
+            return self;
+        }
+        let (text, lines) = amend(&self.text, overrides, &[]);
+        let amended = Self::new(&self.name, without_digest(&text));
+        match (&self.script, &amended.script) {
+            (Ok(old), Ok(new)) if old.header == new.header => self,
+            _ => Self {
+                is_blank: self.is_blank,
+                lines,
+                ..amended
+            },
         }
     }
 
@@ -93,6 +112,7 @@ impl Source {
 
     /// Every error on a line of its own, after its place.
     fn place(&self, errors: &Errors) -> String {
+        let errors = self.lines.restore(errors.clone());
         let mut lines: Vec<String> = errors
             .errors
             .iter()
@@ -112,6 +132,6 @@ impl Source {
 
     /// A message about a line of the script.
     pub(crate) fn at(&self, line: u32, what: impl Display) -> String {
-        format!("{}:{line}: {what}", self.name)
+        format!("{}:{}: {what}", self.name, self.lines.original(line))
     }
 }

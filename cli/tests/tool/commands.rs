@@ -81,7 +81,7 @@ fn what_does_not_hold_is_named_with_its_line_and_exits_1() {
     assert_eq!(lines.len(), 3, "{lines:?}");
     assert!(lines[0].starts_with("<stdin>:2: at 0ms: expected leader"));
     assert!(lines[1].starts_with("<stdin>:4: at 0ms: S1 is down already"));
-    assert!(lines[2].starts_with("<stdin>:5: at 50ms: waited 50ms"));
+    assert!(lines[2].starts_with("<stdin>:5: at 50ms: `until S1 up` timed out after 50ms"));
 }
 
 #[test]
@@ -95,7 +95,7 @@ fn every_error_of_a_script_is_named_with_line_and_column_and_exits_2() {
             run.err
                 .contains("<stdin>:5:7: expected a server (S1 to S3)")
         );
-        assert!(run.err.contains("<stdin>:6:1: expected a command"));
+        assert!(run.err.contains("<stdin>:6:1: unknown command"));
         assert!(run.err.starts_with("<stdin>:3:5: expected a rule"));
         assert_eq!(run.err.lines().count(), 3);
     }
@@ -208,7 +208,7 @@ fn a_fuzzer_that_finds_the_bug_exits_1_with_a_script_that_shows_it() {
         "",
     );
     assert_eq!(bug.code, 1, "{}", bug.err);
-    assert!(!bug.out.contains("does not show it again"));
+    assert!(!bug.out.contains("does not reproduce it"));
     let url = bug.out.lines().find(|line| line.contains("#run="));
     let script = tool(&["unlink", url.unwrap()], "");
     assert!(script.out.contains("\noff up_to_date_vote\n"));
@@ -459,7 +459,7 @@ fn what_is_no_trace_exits_2_and_says_where_and_what() {
     }
     let missing = tool(&["conform", "no/such.jsonl"], "");
     assert_eq!(missing.code, 2);
-    assert!(missing.err.starts_with("no/such.jsonl: "));
+    assert!(missing.err.starts_with("error: no/such.jsonl: "));
 }
 
 #[test]

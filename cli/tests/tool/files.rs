@@ -87,7 +87,7 @@ fn files_from_editors_and_site_generators_pass() {
 
 #[test]
 fn a_block_is_checked_however_its_fence_names_the_language() {
-    assert_output(&["check", "20-pandoc-fence.md"], 1, ":4:1: Expected");
+    assert_output(&["check", "20-pandoc-fence.md"], 1, ":4:1: Unknown command");
     for (info, words) in [
         ("{ #one .wide .quorumscope }", "srvers"),
         ("quorumscope{1,3}", "srvers"),
@@ -102,7 +102,7 @@ fn a_block_is_checked_however_its_fence_names_the_language() {
         assert_output(
             &["check", &save("fence.txt", &page)],
             2,
-            "the file's ending",
+            "the file's extension",
         );
     }
 }
@@ -114,7 +114,11 @@ fn settings_and_questions_of_a_block_are_read_as_typed() {
         run timeout S2\nuntil leader\n\u{200b}\nservers 3\n```\n\
         ```quorumscope\ntask «Stop S1»\nuntil S1 crashed for\u{a0}20 ms\nrun crash S1\n```\n\
         [Cut](#fig-1:%20cut%20S1%C2%A0to%20S2) <quorum-scope><span>Loading…</span></quorum-scope>\n";
-    assert_output(&["check", &save("typed.md", page)], 0, "right is “S2”");
+    assert_output(
+        &["check", &save("typed.md", page)],
+        0,
+        "the right answer is “S2”",
+    );
     let ambiguous = save("typed.md", page.replace("15 s", "1,5s"));
     assert_output(&["check", &ambiguous], 1, ":8:14: The delay of a hint");
 }
@@ -174,7 +178,7 @@ fn a_script_may_reach_its_limits_but_not_exceed_them() {
     assert_output(
         &["check", &file],
         2,
-        ":100001:1: a script has at most 100000 steps",
+        ":100001:1: a script can have at most 100000 steps",
     );
     fs::File::create(&file).unwrap().set_len(1 << 30).unwrap();
     assert_output(&["check", &file], 2, "(8 MiB)");

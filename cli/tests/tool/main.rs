@@ -3,6 +3,7 @@
 mod commands;
 mod course;
 mod files;
+mod first_attempts;
 mod grade;
 mod homework;
 mod lecture;

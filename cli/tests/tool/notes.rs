@@ -436,7 +436,7 @@ fn a_chapter_that_is_written_into_notes_says_which_pages_it_takes_away() {
     Site(folder.join("site"), built(&folder, 0)).says(&[
         "writes.md:1: warning: 3 files",
         "week1-clocks.html: warning: this file is still in the site",
-        "solutions.md:1: warning: this file does not have a chapter's head, but it is published",
+        "solutions.md:1: warning: this file does not have a chapter's front matter, but it is published",
     ]);
     fs::write(folder.join("lectures/_chapters.txt"), printed_list(&said)).unwrap();
     let said = built(&folder, 0);

@@ -28,7 +28,7 @@ fn assert_wrong(file: &Path, expected: &[(&str, &str)]) {
     let found: Vec<_> = said
         .lines()
         .filter_map(|line| line.strip_prefix(&start)?.split_once(": "))
-        .filter(|(_, what)| !what.starts_with("right is"))
+        .filter(|(_, what)| !what.starts_with("the right answer is"))
         .collect();
     assert_eq!(found.len(), expected.len(), "{said}");
     for ((place, what), (expected_place, words)) in found.iter().zip(expected) {
@@ -172,13 +172,13 @@ servers 3
             ("8:13", "200 at least"),
             ("11:6", "did you mean \"crash\"?"),
             ("15:4", "The id `one` is taken: line 6"),
-            ("16:7", "S1 crashed did not come about in 10s"),
-            ("27:20", "no closing quote"),
+            ("16:7", "`until S1 crashed` timed out after 10s"),
+            ("27:20", "lacks its closing quote"),
             ("36:1", "expected S1 crashed, but S1 is up as"),
             ("39:7", "write `to`"),
             ("39:39", "Put its target between `<` and `>`"),
             ("39:68", "no figure `four`"),
-            ("40:13", "put a colon behind"),
+            ("40:13", "put a colon after"),
             ("40:43", "Did you mean `#votes`?"),
             ("40:58", "no page `others.md`"),
             ("40:94", "found \"S4\""),
@@ -209,10 +209,10 @@ fn questions_and_tasks_are_played_to_their_end() {
     assert_wrong(
         &file,
         &[
-            ("18:37", "{leadr} stands for nothing"),
+            ("18:37", "{leadr} is not a placeholder"),
             ("26:26", "leave out `for`"),
             ("27:4", "no figure `tow`"),
-            ("34:7", "did not come about in 10s: S1 has log 1"),
+            ("34:7", "timed out after 10s: S1 has log 1"),
             ("40:9", "does not say when it is right"),
             ("46:7", "done after 2s though nobody does anything"),
             ("52:16", "the hint appears at once"),

@@ -71,7 +71,7 @@ fn check(page: &str, file: &Path) -> Vec<Checked> {
     let head = chapter::read(&text).1;
     let mut questions = Document::read(&text[head..], head, Format::Markdown).questions;
     questions.retain(|(question, _)| !question.is_task);
-    let reports: Vec<_> = said.split(": right is ").skip(1).collect();
+    let reports: Vec<_> = said.split(": the right answer is ").skip(1).collect();
     let orders = values(html(page), "data-choice-order");
     let checked = questions
         .into_iter()

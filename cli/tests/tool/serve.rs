@@ -57,7 +57,7 @@ fn a_recording_that_cannot_be_saved_is_refused_at_the_start() {
     let arguments = "serve --port 0 --console --save missing/run.scope";
     let output = tool(arguments).stdin(Stdio::null()).output().unwrap();
     let errors = String::from_utf8_lossy(&output.stderr);
-    assert!(errors.starts_with("cannot save the recording to missing"));
+    assert!(errors.starts_with("error: cannot save the recording to missing"));
     assert_eq!((output.status.code(), output.stdout), (Some(2), vec![]));
 }
 
@@ -225,7 +225,7 @@ fn a_recording_that_was_deleted_during_the_run_is_written_again() {
 #[test]
 fn set_says_how_to_choose_the_servers_and_the_protocol() {
     for (option, advice) in [
-        ("servers=5", "`servers 5`"),
+        ("servers=5", "--servers 5"),
         ("protocol=raft", "--protocol raft"),
     ] {
         let output = served(&format!("--set {option}"), "");

@@ -61,7 +61,7 @@ fn answer(block: &str) -> Result<String, String> {
     let (said, code) = joined(command("check").arg(file));
     let right = said
         .lines()
-        .find_map(|line| Some(line.split_once(": right is ")?.1.to_owned()));
+        .find_map(|line| Some(line.split_once(": the right answer is ")?.1.to_owned()));
     right.filter(|_| code == Some(0)).ok_or(said)
 }
 

@@ -92,8 +92,10 @@ pub enum RunError {
 
 fn not_yet(text: &str, limit: Duration) -> String {
     match text.split_once('\n') {
-        Some((condition, actual)) => format!("{condition} did not come about in {limit}: {actual}"),
-        None => format!("{text} did not come about in {limit}"),
+        Some((condition, actual)) => {
+            format!("`until {condition}` timed out after {limit}: {actual}")
+        }
+        None => format!("`until {text}` timed out after {limit}"),
     }
 }
 
@@ -247,13 +249,13 @@ impl Player {
             Step::ExpectRefused(ref command) => match refusal(command, self.world()) {
                 Some(refusal) => Ok(refusal),
                 None => Err(RunError::NotSo(format!(
-                    "`{command}` to be refused, and it is possible"
+                    "`{command}` to be refused, but it is possible"
                 ))),
             },
             Step::ExpectViolated(invariant) => {
                 let told = told_violation(invariant, &self.branch().frontier.monitor);
                 told.ok_or_else(|| {
-                    RunError::NotSo(format!("{invariant} to be violated, and it holds"))
+                    RunError::NotSo(format!("{invariant} to be violated, but it holds"))
                 })
             }
             Step::Title(text) => Ok(self.say(true, text)),

@@ -327,9 +327,7 @@ impl Program {
                             within.unwrap_or(UNTIL_LIMIT),
                             what_is_so(condition, place.seen()),
                         );
-                        let what = format!(
-                            "waited {limit} until {condition}, and it did not come about: {actual}"
-                        );
+                        let what = format!("`until {condition}` timed out after {limit}: {actual}");
                         self.fail(now, what);
                     }
                     self.done(now);
@@ -345,7 +343,7 @@ impl Program {
                     if let Some(refusal) = refusal(command, world) {
                         return say(now, &refusal);
                     }
-                    let what = format!("expected `{command}` to be refused, and it is possible");
+                    let what = format!("expected `{command}` to be refused, but it is possible");
                     self.fail(now, what);
                     self.done(now);
                 }
@@ -355,7 +353,7 @@ impl Program {
                     }
                     self.fail(
                         now,
-                        format!("expected {invariant} to be violated, and it holds"),
+                        format!("expected {invariant} to be violated, but it holds"),
                     );
                     self.done(now);
                 }

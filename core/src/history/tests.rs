@@ -430,7 +430,7 @@ fn what_is_expected_to_be_refused_changes_nothing_and_says_why() {
         .iter()
         .map(|failure| (failure.line, failure.what.as_str()))
         .collect();
-    let what = "expected `crash S1` to be refused, and it is possible";
+    let what = "expected `crash S1` to be refused, but it is possible";
     assert_eq!(failed, [(5, what)]);
     assert!(player.world().server(ServerId::new(1)).is_some());
     let before = player.world().digest();
@@ -442,7 +442,7 @@ fn what_is_expected_to_be_refused_changes_nothing_and_says_why() {
     let error = player.run("expect refused crash S1").unwrap_err();
     assert_eq!(
         error.to_string(),
-        "expected `crash S1` to be refused, and it is possible"
+        "expected `crash S1` to be refused, but it is possible"
     );
     assert_eq!(player.world().digest(), before);
 }
@@ -503,7 +503,7 @@ fn a_violation_that_no_line_expects_halts_the_run_and_one_that_does_not_come_is_
         .collect();
     assert_eq!(
         failed,
-        ["expected exactly_once to be violated, and it holds"]
+        ["expected exactly_once to be violated, but it holds"]
     );
 }
 

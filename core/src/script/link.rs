@@ -32,7 +32,7 @@ pub enum LinkError {
     #[error("the link is damaged: it is not base64 with the URL-safe alphabet")]
     NotBase64,
     /// The bytes are not deflated.
-    #[error("the link is damaged: what it holds cannot be unpacked")]
+    #[error("the link is damaged: it cannot be unpacked")]
     NotDeflate,
     /// The end is missing.
     #[error("the link is cut off: its end is missing")]
@@ -41,7 +41,7 @@ pub enum LinkError {
     #[error("the link unpacks to more than {MAX_SCRIPT_BYTES} bytes, the longest script")]
     TooLarge,
     /// The bytes are not UTF-8.
-    #[error("the link is damaged: what it holds is not text")]
+    #[error("the link is damaged: its content is not text")]
     NotText,
 }
 

@@ -24,6 +24,8 @@
 //! command says to a world, [`holds`] looks whether a condition is true of one; to run a whole
 //! script is for [`history`](crate::history).
 
+#[doc(hidden)]
+pub mod amend;
 mod ast;
 pub mod limits;
 pub mod link;

@@ -41,14 +41,12 @@ pub enum Impossible {
     AlreadyPaused(Endpoint),
     #[error("{0} is not paused")]
     NotPaused(Endpoint),
-    #[error("{server} has nothing to take a snapshot of: {why}; a committed command would be")]
+    #[error("{server} has nothing to take a snapshot of: {why}")]
     NothingToSnapshot {
         server: ServerId,
         why: raft::CompactError,
     },
-    #[error(
-        "{0} is not up to date with a leader: its state may hold what is not committed, and a snapshot cannot be cut"
-    )]
+    #[error("{0} is not up to date with a leader: a snapshot could hold uncommitted changes")]
     MayHoldUncommitted(ServerId),
     #[error("every server is up")]
     NobodyDown,
@@ -56,17 +54,15 @@ pub enum Impossible {
     NoLeader,
     #[error("{0} leads, and a leader has no election timer")]
     LeaderHasNoTimer(ServerId),
-    #[error("two running election timers are needed, and there are not that many")]
+    #[error("this needs two running election timers")]
     TooFewTimers,
     #[error("{0} is up; crash it before you wipe its disk")]
     WipeWhileUp(ServerId),
     #[error("{0} is paused; `resume {0}` lets it go on")]
     Paused(ServerId),
-    #[error("there is a {0} already; the next one is {1}")]
+    #[error("{0} already exists; the next server is {1}")]
     ServerExists(ServerId, ServerId),
-    #[error(
-        "the next server is {1}: servers are added in the order of their numbers, and {0} is not the next"
-    )]
+    #[error("the next server is {1}, not {0}: servers are added in order")]
     NotTheNext(ServerId, ServerId),
     #[error("there can be at most {MAX_SERVERS} servers")]
     NoMoreServers,
@@ -81,7 +77,7 @@ pub enum Impossible {
         name: &'static str,
         known: Vec<&'static str>,
     },
-    #[error("a link joins two different ends")]
+    #[error("a link needs two different ends")]
     LinkToItself,
     #[error("clients do not talk to each other")]
     NoLinkBetweenClients,
@@ -99,13 +95,13 @@ pub enum Impossible {
     AlreadyHeld(MessageId),
     #[error("{0} is not held")]
     NotHeld(MessageId),
-    #[error("{0} travels over a connection, which never doubles what it carries")]
+    #[error("{0} travels over a connection, which never duplicates a message")]
     ConnectionsDoNotDuplicate(MessageId),
     #[error("there is no client {0}; `client {0}` starts it")]
     NoSuchClient(ClientId),
     #[error("this system has no client {0}")]
     NoSuchClientInSystem(ClientId),
-    #[error("client {0} runs already")]
+    #[error("client {0} is already running")]
     ClientRuns(ClientId),
     #[error(
         "client {client} could not open a session: this takes {answer} or more, but the client waits only {patience} for a server. \
@@ -116,23 +112,21 @@ pub enum Impossible {
         answer: Duration,
         patience: Duration,
     },
-    #[error("client {0} has had no session that another process could go on with")]
+    #[error("client {0} has no session to take over")]
     NoSessionToTakeOver(ClientId),
     #[error(
         "{0} would not start with a configuration that does not name it; put it among the voters or observers"
     )]
     NotInItsConfiguration(ServerId),
-    #[error("client {0} was killed; `client {0} open` starts it anew")]
+    #[error("client {0} was killed; `client {0} open` restarts it")]
     ClientKilled(ClientId),
     #[error("the session of client {0} has expired; `client {0} open` opens a new one")]
     SessionExpired(ClientId),
     #[error("client {0} has closed its session; `client {0} open` opens a new one")]
     SessionClosed(ClientId),
-    #[error(
-        "client {0} has given up, because it could not prove who it is; `client {0} open` starts it anew"
-    )]
+    #[error("client {0} has failed to authenticate; `client {0} open` restarts it")]
     ClientDenied(ClientId),
-    #[error("{what} is of {protocol}; these servers run another protocol")]
+    #[error("{what} is not available under this protocol; {protocol} has it")]
     OtherProtocol {
         what: &'static str,
         protocol: Protocol,

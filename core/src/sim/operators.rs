@@ -24,7 +24,7 @@ impl World {
 
     /// A follower does not hold on to its leader any longer.
     pub fn forget_leader(&mut self, server: ServerId) -> Result<(), Impossible> {
-        self.check_ability(Ability::Transfers, "to forget a leader")?;
+        self.check_ability(Ability::Transfers, "forgetting a leader")?;
         self.check_awake(server)?;
         if let Some(replica) = self.replica(server) {
             replica.may_forget_leader()?;

@@ -27,7 +27,7 @@ use crate::time::{Duration, Time};
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 pub enum ProposeError {
     /// It is no established leader.
-    #[error("this server is no established leader")]
+    #[error("this server is not an established leader")]
     NotLeading,
     /// A reconfiguration has named another leader.
     #[error("a reconfiguration has made {leader} leader")]

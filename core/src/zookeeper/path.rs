@@ -43,7 +43,7 @@ pub enum PathFault {
     #[error("a name between two slashes must not be empty")]
     EmptyName,
     /// A name is `.` or `..`.
-    #[error("a name must not be . or .., for paths are always absolute")]
+    #[error("a name must not be . or .., because paths are absolute")]
     RelativeName,
     /// A character that no name may contain.
     #[error("the character U+{:04X} is not allowed in a path", u32::from(*.0))]

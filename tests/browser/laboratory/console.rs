@@ -28,7 +28,7 @@ fn a_refused_line_is_shown_with_the_place_and_what_was_expected_there() {
     page.run("client A");
     page.run("crash S5");
     for (line, place, said) in [
-        ("crsh S1", Some(1), "expected a command, found \"crsh\""),
+        ("crsh S1", Some(1), "unknown command \"crsh\""),
         ("crash S9", Some(7), "expected a server (S1 to S5)"),
         (
             "crash S1 now",

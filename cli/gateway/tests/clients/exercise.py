@@ -9,7 +9,7 @@ SOLUTIONS = Path(__file__).resolve().with_name("solutions")
 EXERCISE = SOLUTIONS.parents[4] / "course/election"
 
 # Each script, and what it reports of a program that has only this mistake.
-NEVER_LEADS = 'not znode /work = "idle" did not come about'
+NEVER_LEADS = 'not znode /work = "idle"` timed out'
 LEADS_WRONGLY = '`expect znode /work = "idle"` failed'
 EITHER = [NEVER_LEADS, LEADS_WRONGLY]
 # Without sorting, a program leads too early or never. That depends on where its random name stands among the children.

@@ -53,7 +53,7 @@ fn only_a_recording_is_served_again() {
     options.again = true;
     for (text, start) in [
         ("", "no program connects"),
-        ("\nwait 1s", "line 2 is no command"),
+        ("\nwait 1s", "line 2 is not a timed command"),
     ] {
         let error = Plan::read_with(text, &options).unwrap_err().to_string();
         assert!(error.starts_with(start), "{error}");

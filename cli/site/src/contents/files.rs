@@ -114,7 +114,7 @@ impl Contents {
                 Some("_chapters.txt does not list it")
             } else if is_flat && source.is_private_if_flat() {
                 Some(
-                    "a chapter `*.md` at the top has a whole head, and such a course keeps its other files private. To publish it, list the chapters in _chapters.txt",
+                    "a chapter `*.md` at the top has complete front matter, and such a course keeps its other files private. To publish it, list the chapters in _chapters.txt",
                 )
             } else if is_flat && source.has_whole_head() {
                 None
@@ -139,7 +139,7 @@ impl Contents {
         }
         let is_chapter = |source: &Source| source.makes_course_flat() && !source.is_assignment();
         if !has_list && self.chapters.iter().any(is_chapter) {
-            let what = "warning: this file does not have a chapter's head, but it is published. To keep it private, put `_` before its name";
+            let what = "warning: this file does not have a chapter's front matter, but it is published. To keep it private, put `_` before its name";
             let notes = self
                 .chapters
                 .iter()

@@ -39,7 +39,7 @@ impl Contents {
         };
         let mut lines = vec![
             format!(
-                "{}:1: warning: {files} no page, because this chapter has a whole head (title, part, minutes and question).",
+                "{}:1: warning: {files} no page, because this chapter has complete front matter (title, part, minutes and question).",
                 cause.file.display(),
             ),
             format!(

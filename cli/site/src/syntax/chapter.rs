@@ -29,7 +29,7 @@ pub type Wrong = (usize, String);
 /// Reads a head that must have all four fields. The second value is the byte at which the text of the chapter begins.
 pub fn read(text: &str) -> (Result<Head, Vec<Wrong>>, usize) {
     let Some((_, length)) = extent(text) else {
-        let what = "A chapter begins with its head: a line `---`, then `title: …`, `part: …`, `minutes: …` and `question: …`, then a line `---`.";
+        let what = "A chapter begins with front matter: a line `---`, then `title: …`, `part: …`, `minutes: …` and `question: …`, then a line `---`.";
         return (Err(vec![(0, what.to_owned())]), 0);
     };
     let (head, mut wrong) = read_given(text);
@@ -42,7 +42,7 @@ pub fn read(text: &str) -> (Result<Head, Vec<Wrong>>, usize) {
         if is_missing {
             wrong.push((
                 0,
-                format!("The head of the chapter has no {name}. Add a line `{name}: …`."),
+                format!("The chapter's front matter has no {name}. Add a line `{name}: …`."),
             ));
         }
     }
@@ -58,7 +58,7 @@ pub fn read(text: &str) -> (Result<Head, Vec<Wrong>>, usize) {
 pub fn read_given(text: &str) -> (Head, Vec<Wrong>) {
     let (lines, length) = extent(text).unwrap_or_default();
     let (fields, unreadable) = front_matter::fields(&text[lines.clone()], lines.start);
-    let what = "This line of the head is no YAML. Write `name: value`.";
+    let what = "This line of the front matter is not YAML. Write `name: value`.";
     let mut wrong: Vec<_> = unreadable
         .into_iter()
         .map(|at| (at, what.to_owned()))

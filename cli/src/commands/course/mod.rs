@@ -1,5 +1,6 @@
 //! `quorumscope course`: serves or writes this project's course, or a lecturer's own chapters.
 
+mod browser;
 mod preview;
 mod published;
 
@@ -15,19 +16,20 @@ use crate::check::check_folder;
 use crate::{Verdict, print_line};
 use preview::Preview;
 
-const MANUAL: &str = "manual/index.html";
-
 #[derive(clap::Args, Debug)]
 pub(crate) struct Course {
-    /// A folder with your own chapters or notes in Markdown. Without it, the course of QuorumScope.
+    /// A folder with your own chapters or notes in Markdown. By default, the built-in course.
     folder: Option<PathBuf>,
     /// Write the site into this folder, instead of serving it.
     #[arg(short, long, value_name = "FOLDER")]
     output: Option<PathBuf>,
-    /// The port on loopback. Without it, 8080 or any that is free.
+    /// Open the site in a browser. --open=laboratory opens that page instead of the first.
+    #[arg(long, value_name = "PAGE", num_args = 0..=1, require_equals = true, default_missing_value = "index", conflicts_with = "output")]
+    open: Option<String>,
+    /// The port on loopback. By default 8080, or any free port.
     #[arg(long, conflicts_with = "output")]
     port: Option<u16>,
-    /// The built page, for a program that does not have it inside.
+    /// The folder of the built page, if the tool was built without it.
     #[arg(long, value_name = "FOLDER")]
     page: Option<PathBuf>,
 }
@@ -48,7 +50,7 @@ pub(crate) fn course(task: &Course) -> Result<Verdict, String> {
     }
     let Some(output) = &task.output else {
         let preview = task.folder.as_deref().map(Preview::open).transpose()?;
-        return serve(page, preview, task.port);
+        return serve(page, preview, task);
     };
     let own = task.folder.as_deref().map(Own::build).transpose()?;
     if own.as_ref().is_some_and(|own| !own.has_assignments()) {
@@ -72,15 +74,20 @@ pub(crate) fn course(task: &Course) -> Result<Verdict, String> {
     Ok(verdict)
 }
 
-fn serve(page: Page, preview: Option<Preview>, port: Option<u16>) -> Result<Verdict, String> {
+fn serve(page: Page, preview: Option<Preview>, task: &Course) -> Result<Verdict, String> {
     let server =
-        Server::bind(port).map_err(|error| format!("{error} Choose another with --port."))?;
+        Server::bind(task.port).map_err(|error| format!("{error} Choose another with --port."))?;
     print_line(&format!(
-        "The course is at {}  (Ctrl-C ends it)",
+        "The course is at {}  (Ctrl-C stops it)",
         server.address()
     ));
-    if page.contains_key(MANUAL) {
-        print_line(&format!("The manual is at {}{MANUAL}", server.address()));
+    for (title, path) in [
+        ("laboratory", "laboratory.html"),
+        ("manual", "manual/index.html"),
+    ] {
+        if page.contains_key(path) {
+            print_line(&format!("The {title} is at {}{path}", server.address()));
+        }
     }
     let preview = preview.map(Mutex::new);
     let find = move |path: &str| {
@@ -92,6 +99,15 @@ fn serve(page: Page, preview: Option<Preview>, port: Option<u16>) -> Result<Verd
         });
         Ok(own.or_else(|| built_page::get(&page, path)))
     };
+    if let Some(name) = &task.open {
+        let path = format!("{}.html", name.trim_end_matches(".html"));
+        if !matches!(find(&path), Ok(Some(_))) {
+            return Err(format!(
+                "the site has no page {path}. Try --open=laboratory, or --open alone"
+            ));
+        }
+        browser::open(server.address() + &path);
+    }
     server.run(find, None).map_err(|error| error.to_string())?;
     Ok(Verdict::Held)
 }

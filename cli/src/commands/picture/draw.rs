@@ -42,7 +42,9 @@ pub(super) fn pictures(task: &Picture) -> Result<Vec<String>, Failure> {
         Colours::Light
     };
     let show = Some(task.show.join(" ")).filter(|show| !show.is_empty());
-    let is_built_in = !Path::new(&task.file).is_file() && course::built_in(&task.file).is_ok();
+    let is_built_in = !Path::new(&task.file).is_file()
+        && course::built_in(&task.file).is_ok()
+        && source::locate::scenario(&task.file).is_none();
     if task.figure.is_none() && format_of(&task.file).is_none() && !is_built_in {
         let source = Source::read(&task.file).map_err(unusable)?;
         source.open().map_err(unusable)?;

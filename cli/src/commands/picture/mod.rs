@@ -16,7 +16,7 @@ use crate::Verdict;
 #[derive(clap::Args, Debug)]
 #[cfg_attr(not(feature = "picture"), allow(dead_code, reason = "nothing draws"))]
 pub(crate) struct Picture {
-    /// The script; - is the standard input. With --figure, a chapter's file or the name of a built-in chapter.
+    /// The script: a file, a link, a scenario, or - for the standard input. With --figure, a chapter's file or the name of a built-in chapter.
     file: String,
     /// Draw the figure with this id, as its chapter shows it.
     #[arg(long, value_name = "ID")]
@@ -36,7 +36,7 @@ pub(crate) struct Picture {
     )]
     act: Option<String>,
     /// The instant that is drawn: a time such as 350ms, or the first moment of a condition such as "S2
-    /// candidate". Without it, the beginning.
+    /// candidate". By default, the beginning.
     #[arg(long, value_name = "CONDITION|TIME", value_parser = moment, default_value = "", hide_default_value = true)]
     at: String,
     /// The parts that are drawn: state, ring, clients, history, disk, revisions, load, board, flow, sequence, arcs,
@@ -46,14 +46,16 @@ pub(crate) struct Picture {
     /// Draw for a dark page.
     #[arg(long)]
     dark: bool,
-    /// The file to write, instead of the standard output. Its ending chooses the format: .svg, .png or .pdf.
+    /// The file to write, instead of the standard output. Its extension chooses the format: .svg, .png or .pdf.
     #[arg(short, long, value_name = "OUT")]
     output: Option<PathBuf>,
 }
 
 #[cfg(not(feature = "picture"))]
 pub(crate) fn picture(_: &Picture) -> Verdict {
-    eprintln!("This build of quorumscope cannot draw. Build it with `--features picture`.");
+    super::print_failure(
+        "This build of quorumscope cannot draw. Build it with `--features picture`.",
+    );
     Verdict::Unusable
 }
 
@@ -69,7 +71,7 @@ pub(crate) fn picture(task: &Picture) -> Verdict {
     match written {
         Ok(()) => Verdict::Held,
         Err((verdict, error)) => {
-            eprintln!("{error}");
+            super::print_failure(&error);
             verdict
         }
     }

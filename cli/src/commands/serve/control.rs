@@ -10,13 +10,13 @@ use crate::{built_page, print_error};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Options {
-    /// The port of the page and of the control interface, on loopback. Without it, 8080 or any that is free.
+    /// The port of the page and of the control interface, on loopback. By default 8080, or any free port.
     #[arg(long, value_name = "PORT")]
     http_port: Option<u16>,
-    /// The token of the control interface. Without it, a random one.
+    /// The token of the control interface. By default, it is random.
     #[arg(long, value_parser = token)]
     token: Option<String>,
-    /// The built page, for a program that does not have it inside.
+    /// The folder of the built page, if the tool was built without it.
     #[arg(long, value_name = "FOLDER")]
     page: Option<PathBuf>,
 }

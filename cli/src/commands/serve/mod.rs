@@ -19,7 +19,7 @@ use quorumscope_gateway::{Gateway, Handle, Notice, Options, Plan, PlanError};
 
 use serde_json::{Map, json};
 
-use super::values::client;
+use super::values::{client, servers};
 use crate::{Verdict, built_page, print_error, print_line, source};
 
 #[derive(clap::Args, Debug)]
@@ -36,22 +36,25 @@ pub(crate) struct Serve {
     /// The protocol that the servers run; zab if neither this option nor the script names one.
     #[arg(long, value_parser = protocol())]
     protocol: Option<Protocol>,
+    /// The number of servers; by default the script's, or else 3.
+    #[arg(long, value_name = "N", value_parser = servers(), conflicts_with = "again")]
+    servers: Option<u16>,
     /// Let messages and disks take no time, unless the script sets their delays.
     #[arg(long)]
     fast: bool,
     /// A setting that replaces the script's, such as tick=200ms. May be given more than once.
     #[arg(long, value_name = "NAME=VALUE", value_parser = setting)]
     set: Vec<Setting>,
-    /// Give this program ports of its own, at which every session has its name. May be given more than once.
+    /// Give this client program its own ports, and name their sessions after it. May be given more than once.
     #[arg(long, value_name = "NAME", value_delimiter = ',', value_parser = program)]
     program: Vec<ClientId>,
-    /// Fail if a fault does not fire or the checks stop, and stop a request's lines when its caller leaves.
+    /// Fail if a fault does not fire or the checks stop, and cancel a control request when its caller disconnects.
     #[arg(long)]
     strict: bool,
-    /// The file is a recording: give its faults again, to the programs that connect now.
+    /// Inject the faults of the recording FILE again, for the programs that connect now.
     #[arg(long, requires = "file")]
     again: bool,
-    /// Print one line of JSON with all addresses when the ensemble is ready. All prose goes to the standard error.
+    /// Print one line of JSON with all addresses when the ensemble is ready. All other text goes to the standard error.
     #[arg(long)]
     json: bool,
     /// Write the run to this file as it grows. The recording replays without the programs.
@@ -72,16 +75,8 @@ fn protocol() -> impl TypedValueParser<Value = Protocol> {
 }
 
 fn setting(text: &str) -> Result<Setting, String> {
-    match text.split_once('=') {
-        Some(("protocol", name)) => {
-            return Err(format!("the protocol is no setting. Use --protocol {name}"));
-        }
-        Some(("servers", count)) => {
-            return Err(format!(
-                "the number of servers is no setting. Serve a script with the line `servers {count}`"
-            ));
-        }
-        _ => {}
+    if let Some((name @ ("protocol" | "servers"), value)) = text.split_once('=') {
+        return Err(format!("use --{name} {value} instead"));
     }
     let setting = text.replacen('=', " ", 1).parse::<Setting>();
     setting.map_err(|error| error.problem.to_string())
@@ -107,6 +102,7 @@ pub(crate) fn serve(task: &Serve) -> Result<Verdict, String> {
         ));
     }
     let mut options = Options::default();
+    options.servers = task.servers;
     (options.protocol, options.fast) = (task.protocol, task.fast);
     (options.settings, options.programs) = (task.set.clone(), task.program.clone());
     (options.strict, options.again) = (task.strict, task.again);

@@ -298,7 +298,7 @@ fn missing(condition: &Condition, patience: Duration, trial: &Trial) -> String {
         .map(|part| format!("\"{part}\""))
         .collect();
     let missing = missing.join(" and ");
-    format!("faults have ended, and for {patience} {missing} has not come about")
+    format!("faults have ended, but waiting for {missing} timed out after {patience}")
 }
 
 pub(crate) fn end_faults(trial: &mut Trial) {

@@ -155,7 +155,7 @@ impl Runs {
                 .iter()
                 .map(|(key, runs)| format!("{} in {runs}", self.quote(key)));
             notes.push(format!(
-                "the right answer varies with the seed: {} of {count} runs. The field `varies` in its page's head says which \
+                "the right answer varies with the seed: {} of {count} runs. The field `varies` in its page's front matter says which \
                  figures may do so, such as `varies: none`",
                 keys.collect::<Vec<_>>().join(", ")
             ));

@@ -29,7 +29,10 @@ fn shared_questions_pass_the_check_with_their_right_answers() {
         ),
     ] {
         let out = V0_1_5.tool(&format!("check questions/{name}.md"));
-        assert!(out.contains(&format!("right is {right}\n")), "{out}");
+        assert!(
+            out.contains(&format!("the right answer is {right}\n")),
+            "{out}"
+        );
     }
 }
 

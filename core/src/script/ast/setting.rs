@@ -178,9 +178,9 @@ settings! {
     Uncommitted "uncommitted" under Raft: Count("a number of bytes", 0, MAX_BYTES) in raft.max_uncommitted_bytes,
         "How many bytes of commands may wait to be committed at a leader; 0 for any";
     SnapshotEvery "snapshot-every" under Campaigns: Count("a number of entries", 0, MAX_ENTRIES) in raft.snapshot_every,
-        "How many entries lie between two snapshots; 0 for none by itself";
+        "How many entries lie between two snapshots; 0 for only on demand";
     SnapshotKeep "snapshot-keep" under Campaigns: Count("a number of entries", 0, MAX_ENTRIES) in raft.snapshot_keep,
-        "How many entries stay in a log though a snapshot stands for them";
+        "How many entries stay in a log although a snapshot covers them";
     SnapshotChunk "snapshot-chunk" under Snapshots: Count("a number of bytes", 1, MAX_BYTES) in snapshot_chunk,
         "How many bytes of a snapshot go in one message at most, and in one write to a disk whose bandwidth is unlimited";
     Membership "membership" under Raft: Membership in raft.membership,
@@ -188,7 +188,7 @@ settings! {
     CatchUpFirst "catch-up-first" under Raft: Switch in raft.catch_up_first,
         "Whether new servers catch up as learners before they become voters: on or off";
     StepDownOnRemoval "step-down-on-removal" under Raft: Switch in raft.step_down_on_removal,
-        "Whether a leader steps down when it is no voter any more: on or off";
+        "Whether a leader steps down when it is no longer a voter: on or off";
     PreVote "pre-vote" under Raft: PreVote in raft.pre_vote,
         "Whether a server asks if a majority would vote for it before it raises its term: on, off, or strict, with which a server that hears a leader refuses";
     CheckQuorum "check-quorum" under Raft: Switch in raft.check_quorum,
@@ -583,14 +583,14 @@ mod tests {
         );
         assert_eq!(
             error("loss 5"),
-            "line 1, column 6: expected a share such as 5% or 0.25%, found \"5\""
+            "line 1, column 6: expected a percentage such as 5% or 0.25%, found \"5\""
         );
     }
 
     #[test]
     fn an_unknown_setting_is_told_which_there_are() {
+        assert!(error("foo 5ms").contains("\"election-timeout\""));
         let error = error("latancy 5ms");
-        assert!(error.contains("\"election-timeout\""), "{error}");
         assert!(error.ends_with("did you mean \"latency\"?"), "{error}");
     }
 }

@@ -141,7 +141,7 @@ fn bare_argument(c: &mut Cursor<'_>, param: &Param, depth: usize) -> Parsed<Opti
                     return c.refuse_last(Problem::TooMuch {
                         what: "an operation",
                         limit: MAX_BRACKETS,
-                        unit: "brackets inside each other",
+                        unit: "nested brackets",
                     });
                 }
                 calls.push(needed(nested_call(c, table(), depth + 1)?)?);
@@ -277,7 +277,7 @@ mod tests {
             ("get a --rev 1 --rev 2", "column 15"),
             ("get a --rev 99999999999999999999", "a number must be from"),
             ("lease", "expected \"grant\" or \"list\""),
-            (&"txn then (".repeat(1_000), "brackets inside each other"),
+            (&"txn then (".repeat(1_000), "nested brackets"),
         ] {
             let found = parse(line).unwrap_err();
             assert!(found.contains(error), "{found}");

@@ -90,7 +90,7 @@ fn claim(c: &mut Cursor<'_>, place: Place) -> Parsed<Condition> {
     if place.awaited {
         if c.word("for") {
             let least = Duration::from_micros(1);
-            let span = c.duration("how long it has held", least, MAX_TIME)?;
+            let span = c.duration("a duration", least, MAX_TIME)?;
             claim = Condition::For(Box::new(claim), span);
         }
     } else if c.first_word() == Some("for") {
@@ -105,7 +105,7 @@ fn bracket(c: &mut Cursor<'_>, place: Place) -> Parsed<Condition> {
         return c.refuse_last(Problem::TooMuch {
             what: "a condition",
             limit: MAX_BRACKETS,
-            unit: "brackets inside each other",
+            unit: "nested brackets",
         });
     }
     let depth = place.depth + 1;

@@ -4,7 +4,7 @@ use std::fmt;
 
 use crate::ids::{Endpoint, ServerId};
 use crate::script::limits::FORMAT_VERSION;
-use crate::server::Known;
+use crate::server::{Known, Protocol};
 use crate::sim;
 use crate::time::Time;
 
@@ -57,10 +57,10 @@ pub enum Problem {
     #[error("these settings cannot work: {0}")]
     Settings(sim::SettingsError),
     /// A quoted text does not end on its line.
-    #[error("the text that begins here has no closing quote")]
+    #[error("this text lacks its closing quote")]
     OpenText,
     /// A backslash is followed by something that has no meaning.
-    #[error("{found} is no escape; there are \\\" \\\\ \\n \\t and \\u{{…}}")]
+    #[error("{found} is not an escape; use \\\" \\\\ \\n \\t and \\u{{…}}")]
     BadEscape {
         /// What was found, backslash included.
         found: String,
@@ -86,13 +86,13 @@ pub enum Problem {
         finest: &'static str,
     },
     /// A span whose first end is above its second.
-    #[error("the shorter duration comes first, found {found}")]
+    #[error("put the shorter duration first, found {found}")]
     Backwards {
         /// What was found.
         found: String,
     },
     /// More than a limit allows.
-    #[error("{what} has at most {limit} {unit}")]
+    #[error("{what} can have at most {limit} {unit}")]
     TooMuch {
         /// What is limited, with its article.
         what: &'static str,
@@ -102,7 +102,7 @@ pub enum Problem {
         unit: &'static str,
     },
     /// The version of the language stands behind something else.
-    #[error("\"quorumscope {FORMAT_VERSION}\" is the first line of a script, or is left out")]
+    #[error("\"quorumscope {FORMAT_VERSION}\" must be the first line")]
     LateFormat,
     /// A script of another release.
     #[error("this script has format {found}; this release reads format {FORMAT_VERSION}")]
@@ -111,7 +111,7 @@ pub enum Problem {
         found: String,
     },
     /// A protocol that this release cannot run.
-    #[error("protocol {found} is not in this release; there is: {available}{}", meant(.suggestion.as_deref()))]
+    #[error("unknown protocol \"{found}\"{} The protocols are {available}", .suggestion.as_deref().map_or(".".to_owned(), meant))]
     NoProtocol {
         /// The protocol that was asked for.
         found: String,
@@ -121,7 +121,7 @@ pub enum Problem {
         available: String,
     },
     /// Something that only another protocol knows.
-    #[error("\"{what}\" is {known}, and these servers run something else")]
+    #[error("\"{what}\" is not available under this protocol{}", offered_by(*.known))]
     OtherProtocol {
         /// What was found.
         what: &'static str,
@@ -129,10 +129,10 @@ pub enum Problem {
         known: Known,
     },
     /// The protocol is chosen after something that depends on it.
-    #[error("the protocol comes before every \"set\", \"off\" and \"given\"")]
+    #[error("\"protocol\" must come before \"set\", \"off\" and \"given\"")]
     LateProtocol,
     /// A header line that was there before.
-    #[error("\"{what}\" is given a second time; the first is on line {first}")]
+    #[error("\"{what}\" is already given on line {first}")]
     Repeated {
         /// The words that may stand once.
         what: String,
@@ -146,7 +146,7 @@ pub enum Problem {
         word: String,
     },
     /// A timed step earlier than one before it.
-    #[error("time does not go back: {at} after {before}")]
+    #[error("times must not decrease: {at} after {before}")]
     BackInTime {
         /// The time of this step.
         at: Time,
@@ -160,14 +160,11 @@ pub enum Problem {
         end: u32,
     },
     /// Something should have held for a while at a place where there is one look only.
-    #[error(
-        "one look does not show how long something has held; `until` can wait for it, as in \
-         `until no leader for 2s`"
-    )]
+    #[error("`for` works only with `until`, as in `until no leader for 2s`")]
     LastsAtOneMoment,
     /// Data that look like a word which could stand in their place.
     #[error(
-        "\"{found}\" is read as data here; did you mean \"{word}\"? If you mean it as data, put it in quotes"
+        "\"{found}\" is read as data here; did you mean \"{word}\"? If it is data, put it in quotes"
     )]
     NearlyAWord {
         /// What was found.
@@ -177,7 +174,7 @@ pub enum Problem {
     },
     /// Data that look like an option of another operation.
     #[error(
-        "\"{found}\" is not an option of this operation, so it is read as data. If you mean it as data, put it in quotes"
+        "\"{found}\" is not an option of this operation, so it is read as data. If it is data, put it in quotes"
     )]
     OptionAsData {
         /// What was found.
@@ -203,10 +200,10 @@ impl Problem {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum Impossible {
     /// A link from an endpoint to itself.
-    #[error("a link has two different ends; {0} is named twice")]
+    #[error("a link needs two different ends; {0} is named twice")]
     LinkToItself(Endpoint),
     /// A link between clients.
-    #[error("clients have links to servers only, not to each other")]
+    #[error("clients have no links to each other")]
     LinkBetweenClients,
     /// A member of two groups, or twice of one.
     #[error("{0} is in the partition twice")]
@@ -245,53 +242,60 @@ const LISTED: usize = 20;
 /// Beyond this many characters what was found is cut off.
 const SHOWN: usize = 40;
 
-/// The most words that an error lists when it also suggests a whole line.
-const LISTED_BESIDE_LINE: usize = 12;
+/// The longest list of alternatives, in bytes, that follows a suggestion.
+const LISTED_AFTER_SUGGESTION: usize = 80;
 
 impl fmt::Display for Unexpected {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let ([], None, Some(reason)) = (&*self.expected, &self.found, &self.suggestion) {
             return f.write_str(reason);
         }
-        // Beside the right line, a long list of words is only noise.
-        if let (Some(Found::Word(word)), Some(line)) = (&self.found, &self.suggestion)
-            && line.contains(' ')
-            && self.expected.len() > LISTED_BESIDE_LINE
-        {
-            return write!(
-                f,
-                "\"{}\" cannot stand here{}",
-                shown(word),
-                meant(Some(line))
-            );
+        let lists = |word: &str| {
+            self.expected.len() > LISTED && self.expected.iter().any(|listed| listed == word)
+        };
+        let is_command = lists("\"crash\"");
+        let expected = match self.expected.as_slice() {
+            _ if lists("\"quorumscope\"") => "a header line or a command".to_owned(),
+            _ if is_command => "a command".to_owned(),
+            [] => "nothing more".to_owned(),
+            [only] => only.clone(),
+            [first @ .., last] => format!("{} or {last}", first.join(", ")),
+        };
+        let (article, found) = match &self.found {
+            None => ("the ", "end of the line".to_owned()),
+            Some(Found::Word(word)) => ("", format!("\"{}\"", shown(word))),
+            Some(Found::Text(text)) => ("the ", format!("text \"{}\"", shown(text))),
+        };
+        let Some(suggestion) = &self.suggestion else {
+            return write!(f, "expected {expected}, found {article}{found}");
+        };
+        let fault = if is_command {
+            "unknown command"
+        } else {
+            "unexpected"
+        };
+        write!(f, "{fault} {found}{}", meant(suggestion))?;
+        // The suggestion may be wrong, so a short list of alternatives still helps.
+        if !is_command && expected.len() <= LISTED_AFTER_SUGGESTION {
+            write!(f, " Expected {expected}")?;
         }
-        f.write_str("expected ")?;
-        match self.expected.as_slice() {
-            many if many.len() > LISTED && many.iter().any(|word| word == "\"crash\"") => {
-                let in_header = many.iter().any(|word| word == "\"quorumscope\"");
-                f.write_str(if in_header {
-                    "a line of the header or a command"
-                } else {
-                    "a command"
-                })?;
-            }
-            [] => f.write_str("nothing more")?,
-            [only] => f.write_str(only)?,
-            [first @ .., last] => write!(f, "{} or {last}", first.join(", "))?,
-        }
-        match &self.found {
-            None => f.write_str(", found the end of the line")?,
-            Some(Found::Word(word)) => write!(f, ", found \"{}\"", shown(word))?,
-            Some(Found::Text(text)) => write!(f, ", found the text \"{}\"", shown(text))?,
-        }
-        f.write_str(&meant(self.suggestion.as_deref()))
+        Ok(())
     }
 }
 
+/// Names one protocol that has a word. [`Known`] is too coarse to list them all.
+fn offered_by(known: Known) -> String {
+    let protocol = match known {
+        Known::Under(protocol) => protocol,
+        Known::ToService => Protocol::Raft,
+        Known::Everywhere | Known::ToSystems => return String::new(),
+    };
+    format!("; {protocol} has it")
+}
+
 /// The word or the lines that were probably meant, as the end of a message.
-fn meant(suggestion: Option<&str>) -> String {
+fn meant(suggestion: &str) -> String {
     let lines: Vec<_> = suggestion
-        .unwrap_or_default()
         .lines()
         .map(|line| format!("\"{line}\""))
         .collect();

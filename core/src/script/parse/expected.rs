@@ -43,7 +43,7 @@ impl Expected {
         match self {
             Self::Word(word) => format!("\"{word}\""),
             Self::Server => match names.servers {
-                Some(1) => "a server (there is S1)".to_owned(),
+                Some(1) => "a server (only S1)".to_owned(),
                 Some(last) => format!("a server (S1 to S{last})"),
                 None => format!("a server (S1 to S{MAX_SERVERS})"),
             },
@@ -56,8 +56,8 @@ impl Expected {
             Self::Path => "a path such as /app".to_owned(),
             Self::Duration => "a duration such as 10ms, 1.5s or 700us".to_owned(),
             Self::Time => "a time such as 120ms or 1.5s".to_owned(),
-            Self::Span => "a span such as 10ms..15ms".to_owned(),
-            Self::Percent => "a share such as 5% or 0.25%".to_owned(),
+            Self::Span => "a range such as 10ms..15ms".to_owned(),
+            Self::Percent => "a percentage such as 5% or 0.25%".to_owned(),
             Self::Bandwidth => "a bandwidth such as 1MB/s or unlimited".to_owned(),
             Self::Offset => "an offset such as +20ms or -20ms".to_owned(),
             Self::Drift => "a drift such as 500ppm or -500ppm".to_owned(),

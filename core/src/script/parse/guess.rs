@@ -155,10 +155,18 @@ fn of_one_line(words: &[&str]) -> Vec<String> {
             format!("set tick {milliseconds}ms"),
             format!("set tick {milliseconds}"),
         ],
-        ["kill" | "stop" | "crash", client] => vec![format!("client {client} kill")],
+        ["kill" | "stop" | "crash", client]
+        | ["kill" | "stop" | "crash", "client", client]
+        | ["client", client, "stop" | "crash"] => vec![format!("client {client} kill")],
         ["unpartition", ..] => vec!["heal all".to_owned()],
         ["loss", _] => vec![format!("network {}", after(0))],
-        ["start", client] => vec![format!("client {client} open")],
+        ["start" | "restart", client]
+        | ["start" | "restart", "client", client]
+        | ["client", client, "start" | "restart"] => vec![format!("client {client} open")],
+        [verb, "client" | "server", name]
+        | ["client", name, verb @ ("pause" | "resume" | "isolate")] => {
+            vec![format!("{verb} {name}")]
+        }
         ["sleep", seconds] => vec![format!("wait {seconds}s")],
         ["client", client, "unlock", ..] => vec![format!("client {client} release {}", after(3))],
         ["client", client, _, ..] => vec![format!("client {client} recipe {}", after(2))],

@@ -314,7 +314,7 @@ mod tests {
         assert_eq!(broken("say \"abc\\\""), (4, 10, Problem::OpenText));
         assert_eq!(
             broken("\"\\").2.to_string(),
-            r#"\ is no escape; there are \" \\ \n \t and \u{…}"#
+            r#"\ is not an escape; use \" \\ \n \t and \u{…}"#
         );
     }
 

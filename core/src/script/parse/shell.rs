@@ -273,7 +273,7 @@ fn on_path(
             if options.has("-b") {
                 let bytes = BASE64.decode(&data).ok();
                 let Some(text) = bytes.and_then(|bytes| String::from_utf8(bytes).ok()) else {
-                    let reason = "after -b, the data must be Base64 that stands for UTF-8 text";
+                    let reason = "after -b, the data must be Base64 of UTF-8 text";
                     return c.refuse_at(0, Problem::because(reason));
                 };
                 data = text;

@@ -103,7 +103,10 @@ fn protocol(c: &mut Cursor<'_>) -> Parsed<Protocol> {
     let found = c.any_word("raft")?;
     let available = Protocol::NAMES.map(|(name, _)| name).join(", ");
     let known = Protocol::NAMES.map(|(name, _)| name.to_owned());
-    let suggestion = nearest(&found, known);
+    let suggestion = match nearest(&found, ["zookeeper", "zk"].map(str::to_owned)) {
+        Some(_) => Some(Protocol::Zab.name().to_owned()),
+        None => nearest(&found, known),
+    };
     c.refuse_last(Problem::NoProtocol {
         found,
         suggestion,

@@ -65,7 +65,7 @@ fn errors_name_the_cause_at_the_typed_column() {
         ("wait 1 5s", 6, "expected a duration"),
         ("set loss 200 %", 10, "from 0% to 100%"),
         ("\u{200b}\u{200b}cut S1 → S9", 12, "found \"S9\""),
-        ("say “open", 5, "no closing quote"),
+        ("say “open", 5, "lacks its closing quote"),
     ] {
         let error = parse(line).unwrap_err().errors.remove(0);
         assert_eq!(error.column, column, "{line}");

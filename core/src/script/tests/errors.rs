@@ -49,12 +49,12 @@ fn all_errors_are_reported_at_once_in_order_with_line_and_column() {
     assert_eq!(
         errors(text),
         "line 4, column 7: expected a server (S1 to S5) or \"leader\", found \"S9\"\n\
-         line 6, column 1: expected a command, found \"carsh\"; did you mean \"crash\"?\n\
+         line 6, column 1: unknown command \"carsh\"; did you mean \"crash\"?\n\
          line 7, column 11: expected a server (S1 to S5), \"leader\" or a client (A to Z), \
          found the end of the line\n\
          line 8, column 9: expected the end of the line, found the text \"b\"\n\
-         line 9, column 4: time does not go back: 100ms after 120ms\n\
-         line 10, column 22: the text that begins here has no closing quote"
+         line 9, column 4: times must not decrease: 100ms after 120ms\n\
+         line 10, column 22: this text lacks its closing quote"
     );
 }
 
@@ -77,7 +77,7 @@ fn a_script_that_does_not_say_its_version_is_of_version_1() {
 fn the_version_stands_on_the_first_line_and_an_unknown_one_is_refused_alone() {
     assert_eq!(
         errors("\nservers 3\nquorumscope 1\n"),
-        "line 3, column 1: \"quorumscope 1\" is the first line of a script, or is left out"
+        "line 3, column 1: \"quorumscope 1\" must be the first line"
     );
     assert_eq!(
         errors("quorumscope 2\nfuture words\n"),
@@ -92,7 +92,7 @@ fn a_protocol_that_this_release_lacks_is_named_with_those_it_has() {
     assert_eq!(
         errors("quorumscope 1\nprotocol paxos\n"),
         format!(
-            "line 2, column 10: protocol paxos is not in this release; there is: {}",
+            "line 2, column 10: unknown protocol \"paxos\". The protocols are {}",
             protocols()
         )
     );
@@ -106,10 +106,10 @@ fn header_lines_stand_once_and_before_the_steps() {
             "quorumscope 1\nseed 1\nseed 2\nset tick 1ms\nset loss 1%\nset tick 2ms\n\
              off a\noff b\noff a\nquorumscope 1\ncrash S1\nservers 3\n"
         ),
-        "line 3, column 1: \"seed\" is given a second time; the first is on line 2\n\
-         line 6, column 1: \"set tick\" is given a second time; the first is on line 4\n\
-         line 9, column 1: \"off a\" is given a second time; the first is on line 7\n\
-         line 10, column 1: \"quorumscope\" is given a second time; the first is on line 1\n\
+        "line 3, column 1: \"seed\" is already given on line 2\n\
+         line 6, column 1: \"set tick\" is already given on line 4\n\
+         line 9, column 1: \"off a\" is already given on line 7\n\
+         line 10, column 1: \"quorumscope\" is already given on line 1\n\
          line 12, column 1: \"servers\" belongs in the header of a script, before its first step"
     );
     assert!(problem("seed 4").starts_with("\"seed\" belongs in the header"));
@@ -125,28 +125,27 @@ fn a_wrong_number_of_servers_is_told_once_and_not_again_at_every_server() {
 
 #[test]
 fn a_slip_in_the_header_is_explained_there_and_calls_nothing_else_wrong() {
+    assert_eq!(
+        errors("sevrers 7\nseed 4\nset hartbeat 20ms\n\ncrash S7\nset tick 2s\n"),
+        "line 1, column 1: unknown command \"sevrers\"; did you mean \"servers\"?\n\
+         line 3, column 5: unexpected \"hartbeat\"; did you mean \"heartbeat\"?\n\
+         line 6, column 1: \"set\" belongs in the header of a script, before its first step"
+    );
     let known = Setting::all(&sim::Settings::default()).into_iter();
     let known = known.filter(|setting| setting.known().under(Protocol::Raft));
     let known: Vec<_> = known.map(|it| format!("{:?}", it.name())).collect();
     let (last, others) = known.split_last().unwrap();
     let known = format!("{} or {last}", others.join(", "));
     assert_eq!(
-        errors("sevrers 7\nseed 4\nset hartbeat 20ms\n\ncrash S7\nset tick 2s\n"),
-        format!(
-            "line 1, column 1: expected a line of the header or a command, found \"sevrers\"; did you mean \
-         \"servers\"?\n\
-         line 3, column 5: expected {known}, found \
-         \"hartbeat\"; did you mean \"heartbeat\"?\n\
-         line 6, column 1: \"set\" belongs in the header of a script, before its first step"
-        )
+        errors("set foo 1"),
+        format!("line 1, column 5: expected {known}, found \"foo\"")
     );
     assert_eq!(
         errors(
             "protocol zbb\nset sync-limit 4\noff accept_epoch_once\n\nuntil S1 looking\ncrash S9\n"
         ),
         format!(
-            "line 1, column 10: protocol zbb is not in this release; there is: {}; did you mean \
-         \"zab\"?\n\
+            "line 1, column 10: unknown protocol \"zbb\"; did you mean \"zab\"? The protocols are {}\n\
          line 6, column 7: expected a server (S1 to S5) or \"leader\", found \"S9\"",
             protocols()
         )
@@ -207,7 +206,7 @@ fn a_message_about_a_range_names_the_range_that_holds_there() {
 fn nothing_follows_the_end_and_it_does_not_go_back() {
     assert_eq!(
         errors("quorumscope 1\nat 2s crash S1\nend 1s\nend 3s\n\n# fine\nsay \"x\"\nbogus\n"),
-        "line 3, column 5: time does not go back: 1s after 2s\n\
+        "line 3, column 5: times must not decrease: 1s after 2s\n\
          line 7, column 1: the script ended on line 4\n\
          line 8, column 1: the script ended on line 4"
     );
@@ -222,13 +221,9 @@ fn rules_are_checked_where_they_are_known() {
         ..Names::default()
     };
     let error = parse_with(text, &names).unwrap_err().to_string();
-    assert!(
-        error.starts_with("line 2, column 5: expected a rule (up_to_date_vote, "),
-        "{error}"
-    );
-    assert!(
-        error.ends_with("found \"up_to_date_votes\"; did you mean \"up_to_date_vote\"?"),
-        "{error}"
+    assert_eq!(
+        error,
+        "line 2, column 5: unexpected \"up_to_date_votes\"; did you mean \"up_to_date_vote\"?"
     );
 }
 
@@ -241,7 +236,7 @@ fn an_error_says_everything_that_could_stand_there() {
         ),
         (
             "crash s1",
-            "expected a server (S1 to S5) or \"leader\", found \"s1\"; did you mean \"S1\"?",
+            "unexpected \"s1\"; did you mean \"S1\"? Expected a server (S1 to S5) or \"leader\"",
         ),
         (
             "crash S01",
@@ -249,7 +244,7 @@ fn an_error_says_everything_that_could_stand_there() {
         ),
         (
             "crash S1 kep 2",
-            "expected \"keep\" or the end of the line, found \"kep\"; did you mean \"keep\"?",
+            "unexpected \"kep\"; did you mean \"keep\"? Expected \"keep\" or the end of the line",
         ),
         (
             "crash S1 keep -1",
@@ -257,7 +252,7 @@ fn an_error_says_everything_that_could_stand_there() {
         ),
         (
             "expect client A answered NONODES",
-            "expected \"ok\" or the name of an error such as NONODE, found \"NONODES\"; did you mean \"NONODE\"?",
+            "unexpected \"NONODES\"; did you mean \"NONODE\"? Expected \"ok\" or the name of an error such as NONODE",
         ),
         ("hold 42", "expected a message such as m42, found \"42\""),
         ("client AA", "expected a client (A to Z), found \"AA\""),
@@ -267,7 +262,7 @@ fn an_error_says_everything_that_could_stand_there() {
         ),
         (
             "client A multi [ get /a ]",
-            "expected \"]\", \"create\", \"set\", \"delete\" or \"check\", found \"get\"; did you mean \"set\"?",
+            "unexpected \"get\"; did you mean \"set\"? Expected \"]\", \"create\", \"set\", \"delete\" or \"check\"",
         ),
         (
             "client A setacl /a world:anyone:x",
@@ -333,19 +328,15 @@ fn what_no_cluster_can_do_is_refused_at_the_word_that_makes_it_so() {
     for (line, told, at) in [
         (
             "cut S1 S1",
-            "a link has two different ends; S1 is named twice",
+            "a link needs two different ends; S1 is named twice",
             "S1",
         ),
         (
             "link S2 -> S2 loss 5%",
-            "a link has two different ends; S2 is named twice",
+            "a link needs two different ends; S2 is named twice",
             "S2",
         ),
-        (
-            "cut A B",
-            "clients have links to servers only, not to each other",
-            "B",
-        ),
+        ("cut A B", "clients have no links to each other", "B"),
         (
             "partition S1 S2 | S3 S1 S4",
             "S1 is in the partition twice",
@@ -385,30 +376,30 @@ fn every_limit_is_stated() {
     let data = "x".repeat(MAX_DATA);
     assert!(parse_command(&format!("client A set /a {data}")).is_ok());
     let error = problem(&format!("client A set /a {data}y"));
-    assert_eq!(error, "the data of a znode has at most 1048576 bytes");
+    assert_eq!(error, "the data of a znode can have at most 1048576 bytes");
     let error = problem(&format!("say \"{}\"", "x".repeat(16 * 1024 + 1)));
-    assert_eq!(error, "a text has at most 16384 bytes");
+    assert_eq!(error, "a text can have at most 16384 bytes");
     let error = problem(&format!("#{}", "x".repeat(MAX_LINE)));
-    assert_eq!(error, "a line has at most 2101248 bytes");
+    assert_eq!(error, "a line can have at most 2101248 bytes");
 
     let text = format!("quorumscope 1\n{}", "#\n".repeat(MAX_SCRIPT_BYTES / 2));
     assert_eq!(
         errors(&text),
-        "line 1, column 1: a script has at most 8388608 bytes"
+        "line 1, column 1: a script can have at most 8388608 bytes"
     );
     let text = format!("quorumscope 1\n{}", "pause\n".repeat(MAX_STEPS));
     assert!(parse(&text).is_ok());
     let text = text + "pause\npause\n";
     assert_eq!(
         errors(&text),
-        "line 100002, column 1: a script has at most 100000 steps"
+        "line 100002, column 1: a script can have at most 100000 steps"
     );
 
     let choices = " choice \"a\" if leader".repeat(9);
     let question = format!("ask \"?\"{choices}");
     assert!(parse_line(&question, 1).is_ok());
     let error = problem(&(question + " choice \"a\" if leader"));
-    assert_eq!(error, "a question has at most 9 choices");
+    assert_eq!(error, "a question can have at most 9 choices");
 }
 
 #[test]
@@ -428,7 +419,7 @@ fn a_console_line_can_be_empty_and_knows_its_servers() {
         ..Names::default()
     };
     let error = parse_command_with("crash S2", &names).unwrap_err();
-    assert!(error.to_string().contains("(there is S1)"));
+    assert!(error.to_string().contains("(only S1)"));
 }
 
 #[test]
@@ -448,31 +439,31 @@ fn what_only_another_protocol_knows_is_refused_where_it_stands() {
     for (script, error) in [
         (
             format!("{zab}set heartbeat 20ms\n"),
-            "line 3, column 5: \"heartbeat\" is of protocol raft, and these servers run something else",
+            "line 3, column 5: \"heartbeat\" is not available under this protocol; raft has it",
         ),
         (
             format!("{zab}transfer S1 -> S2\n"),
-            "line 3, column 1: \"transfer\" is of protocol raft, and these servers run something else",
+            "line 3, column 1: \"transfer\" is not available under this protocol; raft has it",
         ),
         (
             format!("{zab}expect S1 term 3\n"),
-            "line 3, column 11: \"term\" is of protocol raft, and these servers run something else",
+            "line 3, column 11: \"term\" is not available under this protocol; raft has it",
         ),
         (
             format!("{zab}expect message RequestVote\n"),
-            "line 3, column 16: \"RequestVote\" is of protocol raft, and these servers run something else",
+            "line 3, column 16: \"RequestVote\" is not available under this protocol; raft has it",
         ),
         (
             "quorumscope 1\nset init-limit 5\n".to_owned(),
-            "line 2, column 5: \"init-limit\" is of protocol zab, and these servers run something else",
+            "line 2, column 5: \"init-limit\" is not available under this protocol; zab has it",
         ),
         (
             "quorumscope 1\nexpect S1 looking\n".to_owned(),
-            "line 2, column 11: \"looking\" is of protocol zab, and these servers run something else",
+            "line 2, column 11: \"looking\" is not available under this protocol; zab has it",
         ),
         (
             "quorumscope 1\nset tick 50ms\nprotocol zab\n".to_owned(),
-            "line 3, column 1: the protocol comes before every \"set\", \"off\" and \"given\"",
+            "line 3, column 1: \"protocol\" must come before \"set\", \"off\" and \"given\"",
         ),
     ] {
         assert_eq!(parse(&script).unwrap_err().to_string(), error);
@@ -482,7 +473,11 @@ fn what_only_another_protocol_knows_is_refused_where_it_stands() {
         ..Names::default()
     };
     let error = parse_command_with("leave joint", &names).unwrap_err();
-    assert!(error.to_string().contains("\"leave\" is of protocol raft"));
+    assert!(
+        error
+            .to_string()
+            .contains("\"leave\" is not available under this protocol; raft has it")
+    );
     let both = format!("{zab}set tick 50ms\nset sync-limit 4\nexpect S1 epoch = 2\n");
     assert!(parse(&both).is_ok());
 }
@@ -490,12 +485,11 @@ fn what_only_another_protocol_knows_is_refused_where_it_stands() {
 #[test]
 fn brackets_and_lasting_conditions_say_where_they_can_stand() {
     let deep = format!("expect {}leader", "( ".repeat(17));
-    let told = "a condition has at most 16 brackets inside each other";
+    let told = "a condition can have at most 16 nested brackets";
     assert_eq!(problem(&deep), told);
     assert_eq!(
         problem("expect no leader for 2s"),
-        "one look does not show how long something has held; `until` can wait for it, as in \
-         `until no leader for 2s`"
+        "`for` works only with `until`, as in `until no leader for 2s`"
     );
     let read = |line| parse_line(line, 1).unwrap().unwrap();
     let and_first = read("expect S1 leader or S2 leader and caught up");

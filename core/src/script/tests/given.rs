@@ -91,7 +91,7 @@ fn a_state_that_cannot_arise_is_refused_at_its_place_with_the_reason() {
         (raft, "S1 S2 term 4 committed 2 log 1 2; given S3 log 1 3", (3, 30), "Figure 8"),
         (raft, "S4 log 1", (3, 7), "there is no S4"),
         (raft, "S1 term 1 vote S9", (3, 22), "there is no S9"),
-        (raft, "S1 term 1; given S1 term 2", (4, 1), "a second time"),
+        (raft, "S1 term 1; given S1 term 2", (4, 1), "already given"),
         (raft, "S1 leader", (3, 10), "a role cannot be given"),
         (raft, &format!("S1 log{}", " 1".repeat(65)), (3, 142), "at most 64 entries"),
         ("servers 3; wait 1s; given", "S1 log 1", (3, 1), "belongs in the header"),

@@ -211,7 +211,7 @@ impl GivenState {
         let mut servers: Vec<_> = (1..=count).map(blank).collect();
         for given in &self.0 {
             if Kind::of(settings.protocol) != Some(given.kind) {
-                return given.refuse(Part::Server, "this state is of another protocol".into());
+                return given.refuse(Part::Server, "this state needs another protocol".into());
             }
             let proposers = given
                 .accepted_values()

@@ -189,7 +189,7 @@ fn a_linearizable_read_is_refused() {
     assert!(
         refused
             .to_string()
-            .starts_with("a linearizable read is of raft")
+            .starts_with("a linearizable read is not available under this protocol; raft has it")
     );
 }
 
@@ -276,6 +276,6 @@ fn a_server_that_is_added_observes_and_can_be_made_a_voter() {
     let error = world.transfer(leader, s(4)).unwrap_err();
     assert_eq!(
         error.to_string(),
-        "a transfer of leadership is of raft; these servers run another protocol"
+        "a transfer of leadership is not available under this protocol; raft has it"
     );
 }

@@ -99,7 +99,7 @@ fn a_setting_of_a_service_reads_back_and_belongs_to_that_service() {
     assert_eq!(parse(&script.to_string()).unwrap().header, script.header);
     let error = parse("set sloppy on\n").unwrap_err().to_string();
     assert!(
-        error.contains("these servers run something else"),
+        error.contains("not available under this protocol; quorum-store has it"),
         "{error}"
     );
 }

@@ -16,7 +16,7 @@ impl Model {
         for (number, condition) in (1..).zip(conditions) {
             if condition.is_empty() {
                 return Err(format!(
-                    "Choice {number} does not say when it is right. Put `right`, `wrong`, or `if` and a condition behind its text."
+                    "Choice {number} does not say when it is right. Put `right`, `wrong`, or `if` and a condition after its text."
                 ));
             }
             let goal = self.goal(condition);

@@ -99,7 +99,7 @@ fn check(seed: u64, operator: &str) -> Result<u64, String> {
     if let Some(failure) = attempt
         .failures()
         .iter()
-        .find(|it| it.what.starts_with("waited"))
+        .find(|it| it.what.starts_with("`until"))
     {
         return fail(&failure.what);
     }
@@ -118,8 +118,9 @@ fn check_all(seeds: Range<u64>) {
     let (mut writes, mut findings) = (0, Vec::new());
     for seed in seeds {
         let outcome = check(seed, "").or_else(|finding| {
-            let is_storm =
-                finding.contains("waited 30s until load served") && may_stay_down(&header(seed));
+            let is_storm = finding.contains("`until load served")
+                && finding.contains("timed out after 30s")
+                && may_stay_down(&header(seed));
             if is_storm {
                 check(seed, DRAIN)
             } else {

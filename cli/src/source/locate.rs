@@ -1,0 +1,78 @@
+//! Finds the script that an argument names: a file, the standard input, a link or a built-in scenario.
+
+use std::fs;
+use std::path::Path;
+
+use quorumscope_core::script::limits::MAX_SCRIPT_BYTES;
+use quorumscope_core::script::link::decode;
+use quorumscope_core::script::nearest;
+
+use super::read_with_limit;
+
+/// The text before the script in a link's fragment.
+pub(crate) const FRAGMENT: &str = "run=";
+
+/// The files of `scenarios/`, which `build.rs` has found.
+static SCENARIOS: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/scenarios.rs"));
+
+fn scenarios() -> impl Iterator<Item = (&'static str, &'static [u8])> {
+    SCENARIOS
+        .iter()
+        .filter_map(|(file, text)| Some((file.strip_suffix(".scope")?, *text)))
+}
+
+/// The script of the built-in scenario with this name.
+pub(crate) fn scenario(name: &str) -> Option<String> {
+    let (_, text) = scenarios().find(|(known, _)| *known == name)?;
+    Some(String::from_utf8_lossy(text).into_owned())
+}
+
+/// The name of a script in messages, and its text. An existing file wins over a link or a scenario.
+pub(crate) fn read(argument: &str) -> Result<(&str, String), String> {
+    // A pipe counts as a file, too.
+    if argument == "-" || fs::metadata(argument).is_ok_and(|file| !file.is_dir()) {
+        return read_with_limit(argument, MAX_SCRIPT_BYTES);
+    }
+    if argument.contains("://") || argument.contains(FRAGMENT) {
+        return Ok(("<link>", script_of(argument)?));
+    }
+    if let Some(text) = scenario(argument) {
+        return Ok((argument, text));
+    }
+    read_with_limit(argument, MAX_SCRIPT_BYTES).map_err(|error| {
+        let stem = Path::new(argument).file_stem().unwrap_or_default();
+        let names = scenarios().map(|(name, _)| name.to_owned());
+        match nearest(&stem.to_string_lossy(), names) {
+            Some(name) => format!("{error}. Did you mean the built-in scenario `{name}`?"),
+            None => error,
+        }
+    })
+}
+
+/// The script that a link, or the part of it after `#run=`, holds.
+pub(crate) fn script_of(url: &str) -> Result<String, String> {
+    let code = match url.split_once('#') {
+        Some((_, fragment)) => fragment
+            .split('&')
+            .find_map(|part| part.strip_prefix(FRAGMENT)),
+        None if url.contains([':', '/', '.']) => None,
+        None => Some(url.strip_prefix(FRAGMENT).unwrap_or(url)),
+    };
+    let code = code.ok_or_else(|| {
+        match url
+            .split(['?', '&', '#'])
+            .find_map(|part| part.strip_prefix("scenario="))
+        {
+            Some(name) => format!(
+                "this link only names a scenario. Use its name, as in `quorumscope run {name}`"
+            ),
+            None => "this link holds no script: there is no #run= in it".to_owned(),
+        }
+    })?;
+    // Like the page, this drops a mail program's parameters, and the punctuation of a sentence around the link.
+    let code = code.split_once('?').map_or(code, |(code, _)| code);
+    match code.trim_end_matches(['.', ',', ';', ')']) {
+        "" => Err("this link holds no script: nothing follows #run=".into()),
+        code => decode(code).map_err(|error| error.to_string()),
+    }
+}
