@@ -307,7 +307,7 @@ export class QuorumQuestion extends HTMLElement {
       const reason = this.#box.querySelector(".right em")?.textContent ?? "";
       this.#announce(`${result.textContent} ${reason}`);
     } catch (error) {
-      this.#said(error.message.includes("` timed out after") ? `This run went another way: ${error.message}.` : error.message);
+      this.#said(`The run could not continue: ${error.message}`);
     } finally {
       const isFocused = this.shadowRoot.activeElement === skip;
       skip.remove();
