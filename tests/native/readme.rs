@@ -13,6 +13,7 @@ fn block(language: &str) -> &'static str {
 #[test]
 fn the_script_and_the_run_of_the_animation_hold() {
     check_script(block("scope")).unwrap();
+    check_script(&format!("protocol zab{}", block("scope"))).unwrap();
     check_script(include_str!("../data/partition.scope")).unwrap();
 }
 

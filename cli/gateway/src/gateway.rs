@@ -35,7 +35,7 @@ pub enum StartError {
     #[error("{0} would need a port above 65535. Choose a lower --port")]
     NoPort(ServerId),
     /// The operating system refuses the address.
-    #[error("{0} cannot listen on {1}: {2}")]
+    #[error("{0} cannot listen on {1} ({2})")]
     Listen(ServerId, SocketAddr, io::Error),
     /// The operating system refuses something else.
     #[error(transparent)]

@@ -41,7 +41,7 @@ fn sender(text: &str) -> Result<Sender, &'static str> {
     let server = (1..=MAX_SERVERS)
         .map(ServerId::new)
         .find(|server| server.to_string() == text);
-    if server.is_some() || matches!(text, "request" | "leader") {
+    if server.is_some() || text == "request" {
         return Ok(Sender::Script(server));
     }
     client(text).map(Sender::Client).or(Err(

@@ -3,7 +3,8 @@
 use quorumscope_core::server::Protocol;
 
 use super::values::{one_of, servers};
-use crate::source::Source;
+use crate::print_error;
+use crate::source::{Source, locate};
 
 #[derive(clap::Args, Debug)]
 pub(super) struct ScriptArgs {
@@ -28,6 +29,16 @@ impl ScriptArgs {
             self.seed.map(|seed| format!("seed {seed}")),
         ];
         let lines: Vec<_> = lines.into_iter().flatten().collect();
+        let name = &self.file;
+        if !lines.is_empty() && !locate::is_file(name) && locate::scenario(name).is_some() {
+            let twin = (self.protocol.map(|protocol| format!("{protocol}-{name}")))
+                .filter(|twin| locate::scenario(twin).is_some())
+                .map(|twin| format!(" Try the scenario `{twin}`."));
+            print_error(&format!(
+                "warning: the text and the steps of `{name}` are written for its own seed, servers and protocol.{}",
+                twin.unwrap_or_default()
+            ));
+        }
         Ok(Source::read(&self.file)?.with_header(&lines))
     }
 }

@@ -27,10 +27,14 @@ pub(crate) fn scenario(name: &str) -> Option<String> {
     Some(String::from_utf8_lossy(text).into_owned())
 }
 
+/// Whether an argument names a file, a pipe or the standard input.
+pub(crate) fn is_file(argument: &str) -> bool {
+    argument == "-" || fs::metadata(argument).is_ok_and(|file| !file.is_dir())
+}
+
 /// The name of a script in messages, and its text. An existing file wins over a link or a scenario.
 pub(crate) fn read(argument: &str) -> Result<(&str, String), String> {
-    // A pipe counts as a file, too.
-    if argument == "-" || fs::metadata(argument).is_ok_and(|file| !file.is_dir()) {
+    if is_file(argument) {
         return read_with_limit(argument, MAX_SCRIPT_BYTES);
     }
     if argument.contains("://") || argument.contains(FRAGMENT) {

@@ -100,6 +100,15 @@ fn a_scenario_opens_by_name_unless_a_file_has_that_name() {
 }
 
 #[test]
+fn a_flag_that_does_not_fit_a_scenario_gets_advice() {
+    let error = refusal("run leader-crash --protocol zab", "");
+    assert!(
+        error.contains("Try the scenario `zab-leader-crash`"),
+        "{error}"
+    );
+}
+
+#[test]
 fn serve_takes_and_saves_the_number_of_servers() {
     let saved = empty_folder("serve").join("saved.scope");
     for script in ["crash S5\nend 0s", "servers 1\nend 0s"] {

@@ -91,7 +91,10 @@ fn program(text: &str) -> Result<ClientId, &'static str> {
 
 pub(crate) fn serve(task: &Serve) -> Result<Verdict, String> {
     let (name, text) = match &task.file {
-        Some(file) => source::read(file)?,
+        // Links and scenarios rely on the language's defaults, which are not those of `serve`.
+        Some(file) => {
+            source::read_with_limit(file, quorumscope_core::script::limits::MAX_SCRIPT_BYTES)?
+        }
         None => ("", String::new()),
     };
     let replaces_input = (task.file.as_deref().zip(task.save.as_deref()))
