@@ -15,7 +15,7 @@ const CASES: &[(&str, &str)] = &[
     ("servers 1; until leader; crash S1", "No server is running."),
     (
         "servers 3; set no-op off; wait 1s; request S1; until S2 log 1; crash S1; timeout S2; wait 1s",
-        "Until a request adds one, it cannot commit entry 1, answer linearizable reads or change the members.",
+        "Until a request adds one, it cannot commit its log up to entry 1, answer linearizable reads or change the membership.",
     ),
     (
         "servers 3; set variant commit-scan-stops; wait 1s; request S1; until S2 log 2; crash S1; timeout S2; wait 1s",

@@ -98,7 +98,7 @@ fn is_held<C: RaftCluster>(
         what: format!("entry {index} was committed, {danger}"),
         facts: [
             (committed.by, format!("committed {entry}")),
-            (without, format!("is without entry {index}{other_members}")),
+            (without, format!("does not have that entry{other_members}")),
         ],
     })
 }

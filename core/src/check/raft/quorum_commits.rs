@@ -62,7 +62,7 @@ impl Invariant for QuorumCommits {
             ),
             facts: [
                 (glance.server, format!("committed {}", describe(entry))),
-                (without, format!("is without entry {index}")),
+                (without, "does not have that entry".to_owned()),
             ],
         })
     }

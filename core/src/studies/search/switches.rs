@@ -4,7 +4,7 @@
 
 use crate::ids::Endpoint;
 use crate::quorum::is_majority;
-use crate::raft::{RaftFact, Rules, Term};
+use crate::raft::{RaftFact, Rules};
 use crate::sim::{Fact, Record, WorldFact};
 
 /// What correct Raft would do in place of `record`, to follow the words "Correct Raft would".
@@ -53,10 +53,7 @@ pub(super) fn correction(rules: &Rules, record: &Record, later: &[Record]) -> Op
                 "not commit entry {through}: the leader's message does not show that this entry matches"
             )
         }
-        RaftFact::StoodForElection { term, .. }
-        | RaftFact::VoteGranted {
-            term, again: false, ..
-        } if !rules.persist_vote && votes_anew(server, term, later) => {
+        _ if !rules.persist_vote && votes_anew(server, fact, later) => {
             format!("write {server}'s vote to disk, so that the vote survives a crash")
         }
         RaftFact::Appended { from: Some(_), .. } | RaftFact::VoteGranted { again: false, .. }
@@ -68,15 +65,33 @@ pub(super) fn correction(rules: &Rules, record: &Record, later: &[Record]) -> Op
     })
 }
 
-/// Whether the server grants a vote in `term` as if it had not voted yet.
-fn votes_anew(server: Endpoint, term: Term, later: &[Record]) -> bool {
-    later.iter().any(|record| {
-        record.who == Some(server)
-            && matches!(record.fact, Fact::Raft(RaftFact::VoteGranted { term: voted, again: false, .. }) if voted == term)
-    })
+/// Whether the server later votes for another candidate in the term of this vote. No rule helps against a wiped disk.
+fn votes_anew(server: Endpoint, vote: &RaftFact, later: &[Record]) -> bool {
+    let (term, candidate) = match *vote {
+        RaftFact::StoodForElection { term, .. } => (term, server),
+        RaftFact::VoteGranted {
+            term,
+            to,
+            again: false,
+            ..
+        } => (term, to.into()),
+        _ => return false,
+    };
+    let verdict = |record: &Record| match record.fact {
+        Fact::World(WorldFact::Wiped { server: wiped }) => {
+            (server == wiped.into()).then_some(false)
+        }
+        Fact::Raft(RaftFact::VoteGranted {
+            term: voted, to, ..
+        }) => {
+            (record.who == Some(server) && voted == term && candidate != to.into()).then_some(true)
+        }
+        _ => None,
+    };
+    later.iter().find_map(verdict) == Some(true)
 }
 
-/// Whether the server loses a write in a crash, before it appends or votes again.
+/// Whether the server loses a write in a crash, before it changes its log, term or vote again.
 fn loses_last_write(server: Endpoint, later: &[Record]) -> bool {
     let verdict = |record: &Record| match record.fact {
         Fact::World(WorldFact::Crashed {
@@ -85,6 +100,8 @@ fn loses_last_write(server: Endpoint, later: &[Record]) -> bool {
         }) => (Endpoint::from(crashed) == server).then_some(lost_writes > 0),
         Fact::Raft(
             RaftFact::Appended { .. }
+            | RaftFact::TermAdopted { .. }
+            | RaftFact::Truncated { .. }
             | RaftFact::StoodForElection { .. }
             | RaftFact::VoteGranted { again: false, .. },
         ) => (record.who == Some(server)).then_some(false),

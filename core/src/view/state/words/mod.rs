@@ -265,9 +265,11 @@ impl Ground<'_> {
                         _ => ", ",
                     };
                     let task = match *task {
-                        Postponed::Commit(entry) => words!["commit ", self.name(entry)],
+                        Postponed::Commit(entry) => {
+                            words!["commit its log up to ", self.name(entry)]
+                        }
                         Postponed::LinearizableReads => words!["answer linearizable reads"],
-                        Postponed::MembershipChanges => words!["change the members"],
+                        Postponed::MembershipChanges => words!["change the membership"],
                     };
                     parts = words![parts, separator, task];
                 }
