@@ -91,3 +91,25 @@ fn typed_logs_stay_in_my_runs_when_another_run_replaces_them() {
     page.click("[data-recent]");
     page.reads("[data-entry='S1:1']", "y = 7");
 }
+
+#[test]
+fn logs_that_are_being_typed_survive_other_settings_until_they_are_cancelled() {
+    let page = Page::still();
+    page.pick("more-menu", "Edit the logs");
+    page.fill(&cell("S1 entry 1"), "3:y=7");
+    page.push("Settings");
+    page.fill("dialog [name=seed]", "77");
+    page.push("Start over");
+    page.wait_until("!$('dialog.settings, form.settings')");
+    page.push("Start from here");
+    page.reads("[data-entry='S1:1']", "y = 7");
+    page.wait_until("$('quorum-scope').script.includes('seed 77')");
+
+    page.pick("more-menu", "Edit the logs");
+    page.fill(&cell("S1 entry 1"), "3:y=8");
+    page.push("Cancel");
+    page.pick("more-menu", "Edit the logs");
+    page.push("Start from here");
+    page.wait_until("!$('form.given')");
+    page.reads("[data-entry='S1:1']", "y = 7");
+}

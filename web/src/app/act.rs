@@ -117,7 +117,7 @@ impl App {
             Action::EditState(edits) if FULL => {
                 model.pause();
                 (self.desk.pane, self.desk.shows_clients) = (Some(Pane::Log), false);
-                self.desk.editing = edits.then(|| StartingState::of(model.player())).flatten();
+                self.edit_logs(model, edits);
             }
             Action::Why(event) => self.explain(model, event),
             Action::Show(_)
@@ -140,6 +140,13 @@ impl App {
             | Action::EveryEvent
             | Action::LogWindow(_) => self.lay(model, action),
             _ => self.move_in_time(model, action),
+        }
+    }
+
+    fn edit_logs(&mut self, model: &Model, edits: bool) {
+        self.desk.editing = edits.then(|| StartingState::of(model.player())).flatten();
+        if !edits {
+            self.typed_logs.take();
         }
     }
 
@@ -274,7 +281,7 @@ impl App {
             Intent::Run(_) if model.other_branch().is_some() && (of_twin || self.desk.of_twin) => {
                 (self.desk.menu, self.desk.of_twin, self.desk.selected) = (None, false, None);
                 return model.notify(Notice {
-                    title: "Your acts go to the current branch.".to_owned(),
+                    title: "Your actions go to the current branch.".to_owned(),
                     errors: vec![
                         "To act on the other branch, click its name below the time bar.".to_owned(),
                     ],
@@ -535,7 +542,11 @@ impl App {
     pub(super) fn clear_desk(&mut self, model: &mut Model, scenario: Option<&'static str>) {
         self.desk.scenario = scenario;
         self.desk.dialog = None;
-        self.desk.editing = None;
+        // Other settings keep typed logs in sight. After a scenario, they return when the editor opens again.
+        let edits = self.desk.editing.take().is_some() && self.typed_logs.borrow().is_some();
+        if FULL && edits && scenario == Some(PLAIN) {
+            self.edit_logs(model, true);
+        }
         self.desk.selected = None;
         self.desk.why = None;
         self.desk.menu = None;

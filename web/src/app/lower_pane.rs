@@ -16,6 +16,7 @@ use crate::pictures::diagram::TimeDiagram;
 use crate::pictures::log::Fitted;
 use crate::pictures::log::LogGrid;
 use crate::state::action::Action;
+use crate::state::given::TypedLogs;
 use crate::state::pane::Pane;
 
 pub(super) fn lower(app: &App) -> Html {
@@ -37,9 +38,11 @@ pub(super) fn lower(app: &App) -> Html {
             <div role="tabpanel" aria-label={selected.map(Pane::name)} tabindex="-1">
                 if desk.shown_pane == Some(Pane::Log) {
                     <LogRoom label="Logs">
-                        <EditableLogs editing={desk.editing.clone()} protocol={app.view.protocol} on={on.clone()}>
-                            { logs(app) }
-                        </EditableLogs>
+                        <ContextProvider<TypedLogs> context={app.typed_logs.clone()}>
+                            <EditableLogs editing={desk.editing.clone()} protocol={app.view.protocol} on={on.clone()}>
+                                { logs(app) }
+                            </EditableLogs>
+                        </ContextProvider<TypedLogs>>
                     </LogRoom>
                 }
                 if let Some(diagram) = diagram {

@@ -30,6 +30,7 @@ use crate::state::beside::{self, Beside};
 use crate::state::desk::{Desk, Theme};
 use crate::state::disaster::Stage;
 use crate::state::following::Following;
+use crate::state::given::TypedLogs;
 use crate::state::headline::ShownOutcome;
 use crate::state::inside::Inside;
 use crate::state::log_window::{LogWindow, end_of};
@@ -102,6 +103,7 @@ pub struct App {
     pub(super) marked: Option<Rc<About>>,
     pub(super) first_frame: Option<FirstFrame>,
     pub(super) ticker: Fixed<Ticker>,
+    pub(super) typed_logs: TypedLogs,
     pub(super) outcome: ShownOutcome,
     pace: Pace,
     snapped_at: f64,
@@ -167,6 +169,7 @@ impl Component for App {
             marked: None,
             first_frame: None,
             ticker: Fixed::new(Ticker::default()),
+            typed_logs: Fixed::new(None.into()),
             outcome: ShownOutcome::default(),
             pace: Pace::default(),
             snapped_at: 0.0,

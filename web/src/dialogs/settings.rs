@@ -43,7 +43,7 @@ pub(crate) fn dialog_for(
                 <p class="done">
                     <span class="refusal" role="status">{ objection }</span>
                     if running == Some(draft.protocol) {
-                        <button type="button" disabled={objection.is_some()} onclick={again}>{ "Play the same acts again" }</button>
+                        <button type="button" disabled={objection.is_some()} onclick={again}>{ "Play the same actions again" }</button>
                     }
                     <button type="submit" class="primary" disabled={objection.is_some()}>{ "Start over" }</button>
                 </p>

@@ -148,7 +148,7 @@ fn chooser(subject: &UseStateHandle<Subject>, laboratory: &Laboratory, is_compar
         (!is_source && run.has_unrecorded_steps(), lack),
         (
             is_source && run.is_edited(),
-            "This leaves out your own acts. “This run” keeps them.",
+            "This leaves out your own actions. “This run” keeps them.",
         ),
         (
             laboratory.has_companions,

@@ -39,7 +39,7 @@ pub(super) fn CompareMenu(props: &MenuProps) -> Html {
         <Popover class="compare-menu" label="Compare">
             { for props.branches.iter().rev().map(branch) }
             if props.branches.is_empty() {
-                <p>{ "Undo an act or change a parameter. The old run stays as a branch, and you can compare the two here." }</p>
+                <p>{ "Undo an action or change a parameter. The old run stays as a branch, and you can compare the two here." }</p>
             }
             <button type="button" data-protocol="both" onclick={press(Action::Beside(true))}>{ both }</button>
             if props.is_beside {
@@ -107,7 +107,7 @@ pub(super) fn differences(stories: &Stories, on: &Callback<Action>) -> Html {
         <table class="stories">
             <thead><tr>{ for names.iter().map(|name| html! { <th scope="col">{ name }</th> }) }</tr></thead>
             <tbody>
-                { heading("The first difference, apart from acts") }
+                { heading("The first difference, apart from actions") }
                 <tr data-difference="first">{ for pair(0).map(cell) }</tr>
                 if !answers.is_empty() {
                     { heading("Answers that differ") }

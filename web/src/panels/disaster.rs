@@ -8,7 +8,7 @@ use super::parts::clock;
 use crate::state::action::Action;
 use crate::state::disaster::{Disaster, Stage, Wish};
 use crate::state::model::Model;
-use crate::state::what_if::{Prediction, WhatIf, example};
+use crate::state::what_if::{Change, Prediction, WhatIf, example};
 
 /// The strip above the cluster.
 pub(crate) fn strip(disaster: &Disaster, on: &Callback<Action>) -> Html {
@@ -22,9 +22,7 @@ pub(crate) fn strip(disaster: &Disaster, on: &Callback<Action>) -> Html {
     let button = |says, wish| button(says, Action::Disaster(wish), on);
     let (says, steps, buttons) = match &disaster.stage {
         Stage::Searching { search, .. } if search.is_exhausted() => (
-            format!(
-                "Nothing found in {runs}. That proves nothing: a rarer run may still go wrong."
-            ),
+            format!("Nothing found in {runs}. A search cannot prove that the change is harmless."),
             None,
             button("Close", Wish::Stop),
         ),
@@ -111,6 +109,12 @@ pub(crate) fn strips(model: &Model, on: &Callback<Action>) -> Html {
             { for model.disaster.is_none().then(find) }
         </>
     });
+    let header = model.player().header();
+    let switch = header
+        .rules_off
+        .first()
+        .filter(|_| header.protocol.runs_raft())
+        .and_then(|name| Change::off(name));
     html! {
         <>
             { variant_notice(model, offers.unwrap_or_default()) }
@@ -118,7 +122,7 @@ pub(crate) fn strips(model: &Model, on: &Callback<Action>) -> Html {
                 { strip(disaster, on) }
             } else if model.lacks_a_rule() {
                 <div class="disaster">
-                    <p>{ "A rule is switched off in this cluster." }</p>
+                    <p>{ "A rule is switched off in this cluster" }{ for switch.map(|switch| format!(": {}", switch.text())) }{ ". You can switch it on in Settings." }</p>
                     <div class="buttons">{ find() }</div>
                 </div>
             }

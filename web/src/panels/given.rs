@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::parts::typed;
 use crate::pictures::ring::term_class;
 use crate::state::action::Action;
-use crate::state::given::{Cell, StartingState, kept_of, term_of};
+use crate::state::given::{Cell, StartingState, TypedLogs, kept_of, term_of};
 use crate::widgets::words::free_text;
 
 /// Properties of [`EditableLogs`].
@@ -49,7 +49,7 @@ pub fn EditableLogs(props: &EditableLogsProps) -> Html {
     html! {
         <div ref={node}>
             { match &props.editing {
-                Some(state) => html! { <Editor state={state.clone()} on={props.on.clone()} /> },
+                Some(state) => html! { <Editor key={state.header.to_string()} state={state.clone()} on={props.on.clone()} /> },
                 None => props.children.clone(),
             } }
         </div>
@@ -66,6 +66,7 @@ struct EditorProps {
 #[derive(Clone)]
 struct Grid {
     state: UseStateHandle<StartingState>,
+    typed: Option<TypedLogs>,
     /// The cell that gets the focus after the next drawing.
     wanted: std::rc::Rc<std::cell::RefCell<Option<Cell>>>,
     faulty: Option<Cell>,
@@ -73,7 +74,13 @@ struct Grid {
 
 #[function_component]
 fn Editor(props: &EditorProps) -> Html {
-    let state = use_state(|| props.state.clone());
+    let typed = use_context::<TypedLogs>();
+    let state = use_state(
+        || match typed.as_ref().and_then(|typed| typed.borrow().clone()) {
+            Some(typed) => props.state.clone().with_cells_of(&typed),
+            None => props.state.clone(),
+        },
+    );
     let form = use_node_ref();
     let wanted = use_mut_ref(|| Some((0, state.fields.len())));
     use_effect({
@@ -88,6 +95,7 @@ fn Editor(props: &EditorProps) -> Html {
     let faulty = objection.and_then(|it| it.cell);
     let grid = Grid {
         state: state.clone(),
+        typed,
         wanted,
         faulty,
     };
@@ -96,6 +104,7 @@ fn Editor(props: &EditorProps) -> Html {
         move |event: SubmitEvent| {
             event.prevent_default();
             if let Ok(script) = &*script {
+                on.emit(Action::EditState(false));
                 on.emit(Action::Load(script.as_str().into(), "A given state"));
             }
         }
@@ -155,6 +164,9 @@ impl Grid {
         let mut state = (*self.state).clone();
         change(&mut state);
         self.wanted.replace(then);
+        if let Some(typed) = &self.typed {
+            typed.replace(Some(state.clone()));
+        }
         self.state.set(state);
     }
 

@@ -23,7 +23,7 @@ pub(super) fn system(current: Protocol, beside: bool, on: &Callback<Action>) -> 
     let shortcut = |(name, protocol): (&'static str, Protocol)| {
         let title = protocol.title();
         let onclick = on.reform(move |_: MouseEvent| Action::Protocol(protocol));
-        html! { <button type="button" data-protocol={name} aria-pressed={is_current(protocol).to_string()} title={format!("Play the same acts under {title}")} {onclick}>{ title }</button> }
+        html! { <button type="button" data-protocol={name} aria-pressed={is_current(protocol).to_string()} title={format!("Play the same actions under {title}")} {onclick}>{ title }</button> }
     };
     let option = |(name, protocol): (&'static str, Protocol)| {
         html! { <option value={name}>{ system_title(protocol) }</option> }

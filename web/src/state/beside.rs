@@ -240,7 +240,7 @@ impl Beside {
             let name = shown.twin.title();
             model.notify(Notice {
                 title: format!(
-                    "{name} could not repeat these acts, so only the other run has them."
+                    "{name} could not repeat these actions, so only the other run has them."
                 ),
                 errors: fresh
                     .iter()

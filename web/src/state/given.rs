@@ -1,5 +1,7 @@
 //! The state that a run starts from, while a lecturer edits it in the log grid.
 
+use std::cell::RefCell;
+
 use quorumscope_core::history::Player;
 use quorumscope_core::ids::Zxid;
 use quorumscope_core::script::{self, Assignment, Header, Setting};
@@ -7,16 +9,21 @@ use quorumscope_core::sim::Given;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::view::{Scope, ServerView};
 
+use crate::fixed::Fixed;
+
 /// A given state as it stands in the cells of the grid. An empty cell is left out of its `given` line.
 #[derive(Clone, PartialEq, Debug)]
 pub struct StartingState {
     /// The header of the run, without its `given` lines.
-    header: Header,
+    pub(crate) header: Header,
     /// The words of a `given` line that have a column before the log.
     pub(crate) fields: &'static [&'static str],
     /// For each server: a cell for each field, and then one for each entry.
     pub(crate) rows: Vec<Vec<String>>,
 }
+
+/// What the reader has typed, and neither started nor cancelled. It outlives the editor and the run.
+pub(crate) type TypedLogs = Fixed<RefCell<Option<StartingState>>>;
 
 /// A row and a column of the grid, from 0.
 pub(crate) type Cell = (usize, usize);
@@ -67,6 +74,20 @@ impl StartingState {
             fields,
             rows,
         })
+    }
+
+    /// Takes over the cells of `typed`, as far as this cluster has their servers and fields.
+    pub(crate) fn with_cells_of(mut self, typed: &Self) -> Self {
+        let (kept, skipped) = if self.fields == typed.fields {
+            (0, 0)
+        } else {
+            (self.fields.len(), typed.fields.len())
+        };
+        for (row, cells) in self.rows.iter_mut().zip(&typed.rows) {
+            row.truncate(kept);
+            row.extend_from_slice(&cells[skipped..]);
+        }
+        self
     }
 
     /// Puts a text into a cell. The cell after the last entry appends an entry.

@@ -43,7 +43,7 @@ pub const HELP: [(&str, &str); 16] = [
     ),
     ("L", "go to the latest instant"),
     ("F", "open a branch here"),
-    ("Ctrl Z", "undo your last act; with Shift, redo it"),
+    ("Ctrl Z", "undo your last action; with Shift, redo it"),
     (
         "C",
         "write something: a request to the leader, or else a client's write",

@@ -83,6 +83,14 @@ impl Change {
             .chain(switches.map(|(_, rule, text)| Self::Off(rule.name, text)))
     }
 
+    /// The switch with this name, if it is a rule of Figure 2.
+    pub(crate) fn off(name: &str) -> Option<Self> {
+        let (_, rule, text) = SWITCHES
+            .into_iter()
+            .find(|(_, rule, _)| rule.name == name)?;
+        Some(Self::Off(rule.name, text))
+    }
+
     pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Variant(variant) => variant.name(),

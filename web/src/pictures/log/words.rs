@@ -107,7 +107,9 @@ fn of_log(server: &ServerView, known: Option<(ServerId, PeerView)>) -> Hint {
     Hint {
         title: format!("The log of {id} has {count}."),
         text: known.unwrap_or_else(|| {
-            if server.up {
+            if server.up && server.commit == 0 {
+                format!("{id} knows of no committed entry.")
+            } else if server.up {
                 format!(
                     "{id} knows that entries up to {} are committed.",
                     server.commit

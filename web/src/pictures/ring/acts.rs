@@ -80,7 +80,7 @@ fn Bar(props: &BarProps) -> Html {
         }
     };
     html! {
-        <div class="near-acts" role="group" aria-label={format!("Main acts of {id}")} ~style={style(&props.layout.0, id, props.zoom).unwrap_or_default()}>
+        <div class="near-acts" role="group" aria-label={format!("Main actions of {id}")} ~style={style(&props.layout.0, id, props.zoom).unwrap_or_default()}>
             { for props.offers.iter().enumerate().map(button).chain(inside) }
         </div>
     }

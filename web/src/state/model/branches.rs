@@ -91,7 +91,7 @@ impl Model {
             });
         };
         let outcome = self.player.undo(place);
-        self.report("This act cannot be undone.", outcome);
+        self.report("This action cannot be undone.", outcome);
     }
 
     /// Makes one act of the commands that `run` gives, so that one click has one Undo.
@@ -212,7 +212,7 @@ impl Model {
         let (title, errors) = match outcome {
             Ok(refused) if refused.is_empty() => return,
             Ok(refused) => (
-                "These acts are not possible on the new branch, so they are left out.",
+                "These actions are not possible on the new branch, so they are left out.",
                 refused,
             ),
             Err(error) => (failure, vec![error.to_string()]),
