@@ -191,3 +191,11 @@ fn a_recap_says_that_it_leaves_earlier_acts_out() {
         "After earlier steps, S3 crashes. Then S4 crashes. Then S1 times out."
     );
 }
+
+#[test]
+fn the_causal_past_does_not_blame_the_reader_for_a_command_of_the_script() {
+    let (player, _) = play("timeout S1; until S1 leader");
+    let causes = player.causes(player.world().event());
+    let starts = |words| causes.iter().any(|line| line.text.starts_with(words));
+    assert!(starts("the script") && !starts("you"), "{causes:#?}");
+}

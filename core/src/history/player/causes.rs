@@ -24,8 +24,13 @@ impl Player {
             .filter(|moment| causes[*moment])
             .map(|moment| replay.trace.moments[moment].event);
         events
-            .flat_map(|event| self.lines_of(event))
+            .flat_map(|event| self.records_of(event))
             .take(MAX_CAUSES)
+            .map(|record| {
+                let mut line = self.line(record);
+                self.name_actor(record, false, &mut line);
+                line
+            })
             .collect()
     }
 }
