@@ -679,16 +679,18 @@ export class QuorumScope extends HTMLElement {
 }
 
 // Frameworks assign a property where an element has one, and set the attribute elsewhere. Both do the
-// same here, except that `load` is a method.
-for (const name of [...CLUSTER, ...SHOWN].filter((name) => name !== "load")) {
+// same here, but reading `load` gives the method of that name, which a page may also replace.
+for (const name of [...CLUSTER, ...SHOWN]) {
+  const method = Object.getOwnPropertyDescriptor(QuorumScope.prototype, name);
   Object.defineProperty(QuorumScope.prototype, name, {
     configurable: true,
     enumerable: true,
     get() {
-      return this.getAttribute(name);
+      return method?.value ?? this.getAttribute(name);
     },
     set(value) {
-      if (value === null || value === undefined || value === false) this.removeAttribute(name);
+      if (method && typeof value === "function") Object.defineProperty(this, name, { ...method, value });
+      else if (value === null || value === undefined || value === false) this.removeAttribute(name);
       else this.setAttribute(name, value === true ? "" : value);
     },
   });

@@ -106,4 +106,11 @@ fn no_attribute_clashes_with_a_member_of_the_element() {
         &[],
     );
     assert_eq!(clashes, json!([]));
+    let load = course.execute(
+        "const element = document.createElement('quorum-scope');
+         element.load = 300;
+         return [element.getAttribute('load'), typeof element.load];",
+        &[],
+    );
+    assert_eq!(load, json!(["300", "function"]));
 }

@@ -289,6 +289,11 @@ fn an_html_cell_in_jupyterlab_is_a_living_figure_each_time_it_runs() {
         assert_eq!(course.eval("$$('quorum-scope').length"), 1);
         the_link_crashes_the_leader(&course);
     }
+    // An open editor would log an error when its server stops.
+    course.eval(
+        "void addEventListener('beforeunload', event => event.stopImmediatePropagation(), true)",
+    );
+    course.open("about:blank");
     // The notebook has another origin than the built folder, so the loader's first attempt is refused.
     let mut errors = course.errors();
     errors.retain(|error| {
