@@ -89,7 +89,7 @@ macro_rules! variants {
                 [$(FigurePart::$part),*][self as usize]
             }
 
-            /// The worst harm that a known run shows. The search does not read this.
+            /// The worst harm that a known run with fixed members shows. The search does not read this.
             #[doc(hidden)]
             pub const fn known_harm(self) -> Option<Harm> {
                 [$($harm),*][self as usize]
