@@ -29,7 +29,7 @@ pub(crate) struct Path {
     json: bool,
 }
 
-/// Whose requests are followed.
+/// The sender whose requests the command follows.
 #[derive(Clone, Copy, Debug)]
 enum Sender {
     Client(ClientId),
