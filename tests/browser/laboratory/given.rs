@@ -113,3 +113,31 @@ fn logs_that_are_being_typed_survive_other_settings_until_they_are_cancelled() {
     page.wait_until("!$('form.given')");
     page.reads("[data-entry='S1:1']", "y = 7");
 }
+
+#[test]
+fn a_form_submits_what_was_typed_right_after_a_slow_frame() {
+    let page = Page::still();
+    page.pick("more-menu", "Edit the logs");
+    page.see("form.given");
+    // Yew yields to a timer after 16 ms by `Date.now`. A busy browser handles all input before that timer.
+    page.execute(
+        "let now = Date.now();
+        Date.now = () => (now += 20);
+        const schedule = setTimeout;
+        window.setTimeout = (handler, delay) => schedule(handler, delay === 0 ? 3000 : delay);",
+        &[],
+    );
+    page.push("Settings");
+    page.fill("dialog [name=seed]", "77");
+    page.press("Enter");
+    page.wait_until("!$('form.settings')");
+    assert_eq!(
+        page.eval("$('quorum-scope').script.includes('seed 77')"),
+        true
+    );
+
+    page.pick("more-menu", "Edit the logs");
+    page.fill(&cell("S1 entry 1"), "3:y=7");
+    page.press("Enter");
+    page.reads("[data-entry='S1:1']", "y = 7");
+}

@@ -3,15 +3,17 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
+use js_sys::Function;
 use quorumscope_core::ids::ServerId;
-use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
+use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Document, Element, EventTarget, KeyboardEvent};
 use yew::Callback;
 
 use super::shell::Shell;
 use crate::browser::focus::{go_to_prompt, go_to_server};
 use crate::browser::frames::window;
+use crate::browser::input_queue;
 use crate::state::action::Action;
 use crate::state::keys::{self, Focus, Press};
 
@@ -24,6 +26,7 @@ pub struct Hands {
     heard_by: Vec<EventTarget>,
     on_key: Closure<dyn FnMut(KeyboardEvent)>,
     on_press: Closure<dyn FnMut()>,
+    on_input: Closure<dyn FnMut()>,
 }
 
 impl Hands {
@@ -105,36 +108,37 @@ impl Hands {
             .into_iter()
             .chain(document.map(EventTarget::from))
             .collect();
-        for target in &heard_by {
-            let _ =
-                target.add_event_listener_with_callback("keydown", on_key.as_ref().unchecked_ref());
-            let _ = target.add_event_listener_with_callback_and_bool(
-                "pointerdown",
-                on_press.as_ref().unchecked_ref(),
-                true,
-            );
-        }
-        Self {
+        let hands = Self {
             heard_by,
             on_key,
             on_press,
+            on_input: Closure::new(input_queue::flush),
+        };
+        hands.for_each_listener(EventTarget::add_event_listener_with_callback_and_bool);
+        hands
+    }
+
+    /// Calls `apply` with each listener's target, its event, its function, and whether it captures.
+    fn for_each_listener(
+        &self,
+        apply: fn(&EventTarget, &str, &Function, bool) -> Result<(), JsValue>,
+    ) {
+        for target in &self.heard_by {
+            let listen = |event, listener: &JsValue, captures| {
+                let _ = apply(target, event, listener.unchecked_ref(), captures);
+            };
+            listen("keydown", self.on_key.as_ref(), false);
+            listen("pointerdown", self.on_press.as_ref(), true);
+            for event in input_queue::EVENTS {
+                listen(event, self.on_input.as_ref(), false);
+            }
         }
     }
 }
 
 impl Drop for Hands {
     fn drop(&mut self) {
-        for target in &self.heard_by {
-            let _ = target.remove_event_listener_with_callback(
-                "keydown",
-                self.on_key.as_ref().unchecked_ref(),
-            );
-            let _ = target.remove_event_listener_with_callback_and_bool(
-                "pointerdown",
-                self.on_press.as_ref().unchecked_ref(),
-                true,
-            );
-        }
+        self.for_each_listener(EventTarget::remove_event_listener_with_callback_and_bool);
     }
 }
 
