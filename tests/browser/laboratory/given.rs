@@ -141,3 +141,20 @@ fn a_form_submits_what_was_typed_right_after_a_slow_frame() {
     page.press("Enter");
     page.reads("[data-entry='S1:1']", "y = 7");
 }
+
+#[test]
+fn a_half_typed_setting_survives_a_redraw_and_reaches_the_editor_through_a_replay() {
+    let page = Page::still();
+    page.pick("more-menu", "Edit the logs");
+    page.fill(&cell("S1 entry 1"), "3:y=7");
+    page.push("Settings");
+    page.fill("dialog [name=seed]", "7");
+    page.advance(1);
+    page.write("8");
+    assert_eq!(page.eval("$('dialog [name=seed]').value"), "78");
+    page.push("Play the same actions again");
+    page.wait_until("!$('form.settings')");
+    page.push("Start from here");
+    page.reads("[data-entry='S1:1']", "y = 7");
+    page.wait_until("$('quorum-scope').script.includes('seed 78')");
+}

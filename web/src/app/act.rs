@@ -143,7 +143,7 @@ impl App {
         }
     }
 
-    fn edit_logs(&mut self, model: &Model, edits: bool) {
+    pub(super) fn edit_logs(&mut self, model: &Model, edits: bool) {
         self.desk.editing = edits.then(|| StartingState::of(model.player())).flatten();
         if !edits {
             self.typed_logs.take();

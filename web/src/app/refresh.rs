@@ -145,11 +145,14 @@ impl App {
         }
     }
 
-    /// Reads the main parameters anew when another run or branch is shown.
+    /// Reads the main parameters, and the header for the editor of logs, anew when another run or branch is shown.
     pub(super) fn take_parameters(&mut self, model: &Model) {
         let (player, run) = (model.player(), (model.number(), model.current_branch()));
         if self.parameters_of != Some(run) {
             self.parameters_of = Some(run);
+            if self.desk.editing.is_some() {
+                self.edit_logs(model, true);
+            }
             let settings = Setting::all(player.world().settings());
             let valued = parameters_of(player.world())
                 .into_iter()

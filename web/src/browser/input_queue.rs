@@ -27,7 +27,7 @@ pub(crate) fn enqueue() {
 }
 
 /// The events that must take effect before the browser sends the next one.
-pub(crate) const EVENTS: [&str; 4] = ["change", "click", "input", "keydown"];
+pub(crate) const EVENTS: [&str; 5] = ["change", "click", "input", "keydown", "submit"];
 
 /// Empties Yew's queue. This happens in a microtask, because an event can also fire in the middle of a rendering.
 pub(crate) fn flush() {

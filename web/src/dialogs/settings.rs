@@ -110,13 +110,15 @@ fn row(draft: &Draft, place: usize, field: &Field, on: &Callback<Action>) -> Htm
             on.emit(Action::Settings(Some(draft.with(place, value))));
         }
     };
+    // Each redraw resets a text field to the draft's value, so the draft follows every key.
+    let oninput = Callback::from(onchange.clone()).reform(|event: InputEvent| event.into());
     let name = field.name().to_owned();
     let other = (field.value != field.usual).then_some("other");
     html! {
         <label class={classes!("setting", other)} title={field.text}>
             <span>{ &name }</span>
             if field.words.is_empty() {
-                <input type="text" name={name} value={field.value.clone()} spellcheck="false" autocapitalize="off" {onchange} />
+                <input type="text" name={name} value={field.value.clone()} spellcheck="false" autocapitalize="off" {oninput} {onchange} />
             } else {
                 <select name={name} {onchange}>
                     { for field.words.iter().map(|word| html! { <option value={word.clone()} selected={*word == field.value}>{ word }</option> }) }

@@ -164,7 +164,7 @@ impl Grid {
         let mut state = (*self.state).clone();
         change(&mut state);
         self.wanted.replace(then);
-        if let Some(typed) = &self.typed {
+        if let Some(typed) = self.typed.as_ref().filter(|_| state != *self.state) {
             typed.replace(Some(state.clone()));
         }
         self.state.set(state);

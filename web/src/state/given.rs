@@ -78,14 +78,12 @@ impl StartingState {
 
     /// Takes over the cells of `typed`, as far as this cluster has their servers and fields.
     pub(crate) fn with_cells_of(mut self, typed: &Self) -> Self {
-        let (kept, skipped) = if self.fields == typed.fields {
-            (0, 0)
-        } else {
-            (self.fields.len(), typed.fields.len())
-        };
+        let pairs = self.fields.iter().zip(typed.fields);
+        let shared = pairs.take_while(|(own, other)| own == other).count();
         for (row, cells) in self.rows.iter_mut().zip(&typed.rows) {
-            row.truncate(kept);
-            row.extend_from_slice(&cells[skipped..]);
+            row.truncate(self.fields.len());
+            row[..shared].clone_from_slice(&cells[..shared]);
+            row.extend_from_slice(&cells[typed.fields.len()..]);
         }
         self
     }
@@ -226,6 +224,14 @@ mod tests {
         ] {
             assert_eq!(state(lines).script(), Ok(format!("quorumscope 1\n{lines}")));
         }
+    }
+
+    #[test]
+    fn typed_cells_carry_over_to_the_fields_that_another_protocol_shares() {
+        let typed = state("servers 1\ngiven S1 term 3 vote S1 committed 1 log 1 2");
+        let cells = |script| state(script).with_cells_of(&typed).rows.remove(0);
+        assert_eq!(cells("protocol etcd\nservers 1"), ["3", "S1", "1", "2"]);
+        assert_eq!(cells("protocol zab\nservers 1"), ["", "", "1", "2"]);
     }
 
     #[test]
