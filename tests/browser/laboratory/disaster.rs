@@ -128,7 +128,10 @@ fn a_variant_without_a_disaster_can_be_run() {
     page.see("dialog.what-if");
     page.eval("$('[data-change=next-index-from-one]').click()");
     page.click("dialog .primary:enabled");
-    page.push("Run this cluster");
+    // The search may end at any time and move the button, so it is pressed without coordinates.
+    let button = "$$('.disaster button').find(one => one.textContent === 'Run this cluster')";
+    page.wait_until(&format!("!!{button}"));
+    page.eval(&format!("{button}.click()"));
     page.wait_until("$('quorum-scope').playing && !$('.disaster')");
     page.see("[data-variant=next-index-from-one]");
 }
