@@ -196,7 +196,7 @@ fn cancelling_tasks(document: &Document, runs: &[Option<Runs>]) -> Vec<Mistake> 
         let figure = own.or_else(|| document.figure_for(task.at, named))?;
         let mut run = runs[figure].as_ref()?.start.clone();
         run.fork(String::new()).ok()?;
-        cancelled(&run, task.at, "the reader's first act")
+        cancelled(&run, task.at, "the reader's first action")
     });
     warnings.collect()
 }

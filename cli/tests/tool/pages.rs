@@ -317,7 +317,7 @@ fn lines_that_would_never_run_get_a_warning_at_their_place() {
         ),
         (
             format!("{figure}```quorumscope\ntask \"Crash S3.\"\nuntil S3 crashed\n```"),
-            "warning: the reader's first act cancels `client A create /app`,",
+            "warning: the reader's first action cancels `client A create /app`,",
         ),
         (
             format!("{figure}{ask}crash S3\n```"),

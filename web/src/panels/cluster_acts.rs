@@ -113,7 +113,7 @@ pub(crate) fn ThumbActs(props: &ThumbActsProps) -> Html {
             { offer::refusal(props.refused.as_ref()) }
             <b>{ name }</b>
             <button type="button" class="details" onclick={show_details}>{ "Details" }</button>
-            <button type="button" class="square" aria-label="Put the acts away" onclick={on.reform(|_: MouseEvent| Action::Close)}>{ "×" }</button>
+            <button type="button" class="square" aria-label="Close the actions" onclick={on.reform(|_: MouseEvent| Action::Close)}>{ "×" }</button>
             <div>{ for buttons }</div>
         </div>
     }

@@ -35,7 +35,7 @@ pub fn Compare(props: &CompareProps) -> Html {
     let on = &props.on;
     let differences = branches::differences(&props.shown.stories, on);
     if props.shown.is_branch {
-        return html! { <div class="compare">{ differences }<p class="hint">{ "Your acts go to the current branch." }</p></div> };
+        return html! { <div class="compare">{ differences }<p class="hint">{ "Your actions go to the current branch." }</p></div> };
     }
     let run = |line: &'static str| {
         on.reform(move |_: MouseEvent| Action::Intent(Intent::Run(line.to_owned())))

@@ -82,14 +82,14 @@ pub(super) fn RunControls(props: &Props) -> Html {
     };
     html! {
         <div class={classes!("run-controls", (!controls.can_undo && !controls.can_redo).then_some("untouched"))} onclick={read}>
-            <button type="button" class="undo-last" aria-label="Undo the last act" title="Undo the last act (Ctrl Z)" aria-disabled={(!controls.can_undo).to_string()}
+            <button type="button" class="undo-last" aria-label="Undo the last action" title="Undo the last action (Ctrl Z)" aria-disabled={(!controls.can_undo).to_string()}
                 onclick={props.on.reform(|_: MouseEvent| Action::Undo(None))}>{ icon(UNDO) }</button>
             <button type="button" class="redo" aria-label="Redo" title="Redo (Ctrl Shift Z)" aria-disabled={(!controls.can_redo).to_string()} onclick={ask(Request::Redo)}>{ icon(REDO) }</button>
             if let Some(stores) = controls.stores {
                 <button type="button" class="start-again" title="Start a new run. This one stays under My runs if you have acted in it" onclick={ask(Request::New)}>{ "Start again" }</button>
                 <Popover class="runs-menu" label="My runs">
                     // A narrow header has no room for the two buttons.
-                    <button type="button" class="narrow" disabled={!controls.can_undo} onclick={props.on.reform(|_: MouseEvent| Action::Undo(None))}>{ "Undo the last act" }</button>
+                    <button type="button" class="narrow" disabled={!controls.can_undo} onclick={props.on.reform(|_: MouseEvent| Action::Undo(None))}>{ "Undo the last action" }</button>
                     <button type="button" class="narrow" disabled={!controls.can_redo} onclick={ask(Request::Redo)}>{ "Redo" }</button>
                     <button type="button" onclick={ask(Request::New)}>{ "Start a new run" }</button>
                     <button type="button" title="You can also drop a .scope file on the laboratory" onclick={ask(Request::ChooseFile)}>{ "Open a file" }</button>

@@ -151,7 +151,7 @@ fn beginning(props: &StoryProps, controls: Option<&Controls>) -> Html {
                 <p class="limit">{ "For earlier steps, go back on the time bar." }</p>
             }
             if let Some(time) = shown.thinned_until {
-                <p class="limit">{ format!("The story keeps every act, and up to {MAX_KEY_MOMENTS} other moments. Some moments before {} are left out.", clock(time)) }</p>
+                <p class="limit">{ format!("The story keeps every action, and up to {MAX_KEY_MOMENTS} other moments. Some moments before {} are left out.", clock(time)) }</p>
             }
         </>
     }
