@@ -106,12 +106,19 @@ fn every_system_has_a_page_that_names_all_its_words_and_a_scenario() {
 }
 
 #[test]
-fn the_tutorial_shows_the_whole_example() {
+fn the_tutorial_quotes_the_example_exactly_and_in_order() {
     let page = include_str!("../../../docs/development/your-own-system.md");
     let blocks = page.split("```rust\n").skip(1);
     let blocks = blocks.filter_map(|block| Some(block.split_once("```")?.0));
-    let shown: Vec<&str> = blocks.collect();
-    assert_eq!(shown.join("\n"), include_str!("token_ring.rs"));
+    let excerpts: Vec<&str> = blocks.flat_map(|block| block.split("    // …\n")).collect();
+    assert!(!excerpts.is_empty());
+    let mut rest = include_str!("token_ring.rs");
+    for excerpt in excerpts {
+        let Some((_, after)) = rest.split_once(excerpt) else {
+            panic!("token_ring.rs does not continue with:\n{excerpt}");
+        };
+        rest = after;
+    }
 }
 
 /// Runs lines that are separated by semicolons. Each must succeed.
