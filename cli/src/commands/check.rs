@@ -9,6 +9,7 @@ use crate::check::{
 };
 use crate::document::format_of;
 use crate::grading::assignment::{self, Assignment};
+use crate::source::is_same_file;
 use crate::{Verdict, course, print_line};
 
 #[derive(clap::Args, Debug)]
@@ -24,7 +25,23 @@ pub(crate) struct Check {
     pub(crate) against: Option<PathBuf>,
 }
 
+/// Whether a file holds an author's work. It need not be an input: `--save *.scope` takes the first script as the record.
+fn is_source(file: &Path, inputs: &[String]) -> bool {
+    let extension = file.extension().and_then(|extension| extension.to_str());
+    let has_text = file.metadata().is_ok_and(|file| file.len() > 0);
+    matches!(extension, Some("scope" | "md" | "html")) && has_text && Record::read(file).is_err()
+        || inputs.iter().any(|input| is_same_file(input, file))
+}
+
 pub(crate) fn check(task: &Check) -> Result<Verdict, String> {
+    if let Some(file) = &task.save
+        && is_source(file, &task.files)
+    {
+        return Err(format!(
+            "{}: --save would overwrite this script or page. Choose another file for the record",
+            file.display()
+        ));
+    }
     let saved = task.against.as_deref().map(Record::read).transpose()?;
     let mut record = Record::new();
     let mut worst = Verdict::Held;

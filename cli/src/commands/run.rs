@@ -11,7 +11,7 @@ use super::script::ScriptArgs;
 use super::values::{client, time};
 use crate::narration::Narration;
 use crate::run::{Finished, complaints, release_notice, run_to_end, undecided};
-use crate::source::Source;
+use crate::source::{Source, check_output};
 use crate::{Verdict, print_line, raft_trace};
 
 #[derive(clap::Args, Debug)]
@@ -40,6 +40,7 @@ pub(crate) struct Run {
 }
 
 pub(crate) fn run(task: &Run) -> Result<Verdict, String> {
+    check_output(&task.script.file, task.trace.as_deref(), "trace")?;
     let source = task.script.read()?;
     let (mut player, name) = (source.open()?, &source.name);
     // An empty script is a default cluster, but an empty file is more often a recording that was lost.

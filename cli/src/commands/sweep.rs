@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, Write};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc;
 
 use indicatif::{ProgressBar, ProgressStyle};
 use quorumscope_core::experiments::{Outcome, Sample, Sweep};
 
-use crate::source::Source;
+use crate::source::{Source, check_output};
 use crate::{Verdict, print_line};
 
 #[derive(clap::Args, Debug)]
@@ -42,13 +42,8 @@ pub(crate) fn sweep(args: &Args) -> Result<Verdict, String> {
         print_line(sweep.script(run).to_string().trim_end());
         return Ok(Verdict::Held);
     }
+    check_output(&args.file, args.output.as_deref(), "CSV")?;
     let samples = match &args.output {
-        Some(path) if is_same_file(path, &args.file) => {
-            return Err(format!(
-                "{}: this is the script. Choose another file for the CSV",
-                path.display()
-            ));
-        }
         Some(path) => File::create(path)
             .and_then(|file| run(&sweep, file))
             .map_err(|error| format!("{}: {error}", path.display()))?,
@@ -60,11 +55,6 @@ pub(crate) fn sweep(args: &Args) -> Result<Verdict, String> {
     };
     eprint!("{}", summary(&sweep, &samples));
     Ok(report_outcomes(&sweep, &samples))
-}
-
-fn is_same_file(path: &Path, other: &str) -> bool {
-    let [one, other] = [std::fs::canonicalize(path), std::fs::canonicalize(other)];
-    one.is_ok_and(|one| other.is_ok_and(|other| one == other))
 }
 
 /// Runs the sweep on all cores. Each row is written as soon as those before it are, so an interrupt loses no finished row

@@ -35,6 +35,14 @@ pub(crate) struct Course {
 }
 
 pub(crate) fn course(task: &Course) -> Result<Verdict, String> {
+    if task.open.is_some()
+        && let Some(folder) = task.folder.as_ref().filter(|folder| !folder.exists())
+    {
+        return Err(format!(
+            "there is no folder {0}. If you meant a page, write --open={0}",
+            folder.display()
+        ));
+    }
     let mut page = built_page::load(task.page.as_deref())?.ok_or(built_page::MISSING)?;
     if task.folder.is_some() {
         // The manual helps the lecturer during the preview, and is no part of the students' site.
@@ -100,12 +108,13 @@ fn serve(page: Page, preview: Option<Preview>, task: &Course) -> Result<Verdict,
         Ok(own.or_else(|| built_page::get(&page, path)))
     };
     if let Some(name) = &task.open {
-        let path = format!("{}.html", name.trim_end_matches(".html"));
-        if !matches!(find(&path), Ok(Some(_))) {
-            return Err(format!(
-                "the site has no page {path}. Try --open=laboratory, or --open alone"
-            ));
-        }
+        let name = name.trim_end_matches(".html");
+        let path = [format!("{name}.html"), format!("{name}/index.html")]
+            .into_iter()
+            .find(|path| matches!(find(path), Ok(Some(_))))
+            .ok_or_else(|| {
+                format!("the site has no page {name}.html. Try --open=laboratory, or --open alone")
+            })?;
         browser::open(server.address() + &path);
     }
     server.run(find, None).map_err(|error| error.to_string())?;

@@ -66,7 +66,9 @@ pub(crate) fn picture(task: &Picture) -> Verdict {
             crate::print_line(svgs[0].trim_end());
             return Ok(());
         };
-        export::write(&svgs, file).map_err(|error| (Verdict::Unusable, error))
+        crate::source::check_output(&task.file, Some(file), "picture")
+            .and_then(|()| export::write(&svgs, file))
+            .map_err(|error| (Verdict::Unusable, error))
     });
     match written {
         Ok(()) => Verdict::Held,

@@ -98,7 +98,7 @@ pub(crate) fn serve(task: &Serve) -> Result<Verdict, String> {
         None => ("", String::new()),
     };
     let replaces_input = (task.file.as_deref().zip(task.save.as_deref()))
-        .is_some_and(|(input, output)| is_same_file(input, output));
+        .is_some_and(|(input, output)| source::is_same_file(input, output));
     if replaces_input && task.again {
         return Err(format!(
             "{name}: --save would overwrite the recording that --again reads. Choose another file for --save"
@@ -216,26 +216,6 @@ fn start_saving(path: &Path, handle: &Handle, replaces_input: bool) -> io::Resul
         handle.save_to(file)?;
     }
     Ok(())
-}
-
-/// Whether `output` is the regular file that `input` names, also through a link or as the standard input.
-#[cfg(unix)]
-fn is_same_file(input: &str, output: &Path) -> bool {
-    use std::os::unix::fs::MetadataExt;
-
-    let identity = |path: &Path| {
-        let file = fs::metadata(path).ok().filter(fs::Metadata::is_file)?;
-        Some((file.dev(), file.ino()))
-    };
-    let input = identity(Path::new(if input == "-" { "/dev/stdin" } else { input }));
-    input.is_some() && input == identity(output)
-}
-
-/// Whether `output` is the file that `input` names, also through a symbolic link.
-#[cfg(not(unix))]
-fn is_same_file(input: &str, output: &Path) -> bool {
-    let input = fs::canonicalize(input).ok();
-    input.is_some() && input == fs::canonicalize(output).ok()
 }
 
 /// Answers each line with one line, so that a test can drive the console through pipes.
