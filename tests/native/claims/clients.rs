@@ -3,6 +3,7 @@
 use quorumscope_core::client::recipes::Progress;
 use quorumscope_core::client::{Client, State};
 use quorumscope_core::ids::{ClientId, ServerId, SessionId};
+use quorumscope_core::raft::{Harm, Index};
 use quorumscope_core::sim::{Body, World};
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::claim::{Cause, Contenders, Hitch, Obstacle, SessionEnd, Silence};
@@ -12,7 +13,7 @@ use quorumscope_core::view::standing::OperationStanding;
 use quorumscope_core::zookeeper::Request;
 
 use super::Verdict;
-use super::experiment::{Experiment, leaders, order, servers};
+use super::experiment::{Experiment, known_harm, leaders, order, servers};
 
 pub(super) fn client(world: &World, id: ClientId) -> &Client {
     world.client(id).unwrap().process()
@@ -202,7 +203,19 @@ pub(super) fn has_ended(now: &Experiment<'_>, id: ClientId) -> Verdict {
             .map(|server| server.service().session(session).is_some())
     };
     let without = servers(now.world).filter(|id| has_it(now.world, *id) == Some(false));
-    let applied = without.map(|id| now.outline(id).applied).max();
+    let witness = without.max_by_key(|id| now.outline(*id).applied);
+    let is_up_to_date = |later: &World, leader| {
+        let Some(witness) = witness else {
+            // Every server that has applied the end is down. A deposed leader may still have the session.
+            return later.server(leader).unwrap().service().last_zxid() >= now.past.applied;
+        };
+        let applied = now.outline(witness).applied;
+        let term = |world: &World, id| world.server(id)?.raft()?.log().term_at(Index::new(applied));
+        // An unsafe variant can replace the committed end of a session. The page then halts at that violation.
+        let is_overwritten = known_harm(later) == Some(Harm::Unsafe)
+            && term(later, leader) != term(now.world, witness);
+        later.outline(leader).unwrap().applied >= applied && !is_overwritten
+    };
     // Another ensemble may have the session, with zxids of its own. Its client could then still write.
     let writes = |later: &World| {
         client(later, id).operations().any(|operation| {
@@ -221,7 +234,7 @@ pub(super) fn has_ended(now: &Experiment<'_>, id: ClientId) -> Verdict {
     }
     let is_alive = |later: &World| {
         leaders(later).any(|leader| {
-            Some(later.outline(leader).unwrap().applied) >= applied
+            is_up_to_date(later, leader)
                 && later.server(leader).unwrap().knows_all_sessions()
                 && has_it(later, leader) == Some(true)
         })

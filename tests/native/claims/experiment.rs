@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use quorumscope_core::ids::{Endpoint, ServerId, SessionId, Zxid};
+use quorumscope_core::raft::Harm;
 use quorumscope_core::script::{
     Condition, Names, Step, execute, holds, parse_command_with, parse_line_with,
 };
@@ -72,6 +73,11 @@ pub(super) struct Experiment<'a> {
     pub(super) past: &'a Past,
     /// Without this, only the present is checked, and every question about the future passes.
     pub(super) runs_on: bool,
+}
+
+/// The harm that the run's variant of Raft is known to do.
+pub(super) fn known_harm(world: &World) -> Option<Harm> {
+    world.settings().raft.algorithm.variant?.known_harm()
 }
 
 pub(super) fn servers(world: &World) -> impl Iterator<Item = ServerId> {
