@@ -629,3 +629,19 @@ fn a_stale_leader_is_no_reason_why_a_committed_write_has_no_answer_yet() {
         assert!(!steps.contains("Two leaders"), "{steps}");
     }
 }
+
+#[test]
+fn the_first_suggestion_unblocks_a_leader_without_a_no_op_or_under_a_variant() {
+    for (script, repair) in [
+        (
+            "servers 3; set no-op off; wait 1s; request S1; until S2 log 1; crash S1; timeout S2; wait 1s",
+            "request S2",
+        ),
+        (
+            "servers 1; set variant next-index-from-one; wait 1s; crash S1; disk S1 2s; restart S1; wait 5s",
+            "disk S1 ok",
+        ),
+    ] {
+        assert_eq!(suggestions_of(play(script).world())[0].line, repair);
+    }
+}

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use quorumscope_core::check::Monitor;
 use quorumscope_core::history::Recording;
 use quorumscope_core::ids::ClientId;
+use quorumscope_core::raft::Variant;
 use quorumscope_core::random::{Bits, Random, Stream};
 use quorumscope_core::script::{Command, execute};
 use quorumscope_core::sim::World;
@@ -336,7 +337,12 @@ fn is_repaired_by_try(mut world: World) -> bool {
             past: &Past::default(),
             runs_on: true,
         };
-        let goes_on = copy.within(Duration::from_secs(5), commits);
+        // This variant never commits past an entry of an older term, so a repair can only bring a leader back.
+        let cannot_commit =
+            world.settings().raft.algorithm.variant == Some(Variant::CommitScanStops);
+        let goes_on = copy.within(Duration::from_secs(5), |later| {
+            commits(later) || cannot_commit && leaders(later).next().is_some()
+        });
         world.run_until(world.now() + Duration::from_secs(if goes_on { 0 } else { 5 }));
         goes_on
     })

@@ -125,6 +125,11 @@ fn of_processes(world: &World) -> Vec<Sentence> {
 
 /// What the state line claims of servers that run Raft or Zab, and of ZooKeeper's clients.
 pub fn statements_of(world: &World) -> Vec<Statement> {
+    diagnose(world, world.settings().raft.algorithm.variant.is_some())
+}
+
+/// The statements by the correct rules. With `weakens`, only their parts that hold under any rules remain.
+pub(super) fn diagnose(world: &World, weakens: bool) -> Vec<Statement> {
     let mut statements = Vec::new();
     if world.settings().protocol.spec().replication != Replication::Own
         && world.liars().next().is_none()
@@ -140,7 +145,7 @@ pub fn statements_of(world: &World) -> Vec<Statement> {
             tell(Ground { world }, &mut statements);
         }
         connections::tell(Ground { world }, &mut statements);
-        if world.settings().raft.algorithm.variant.is_some() {
+        if weakens {
             variant::weaken(Ground { world }, &mut statements);
         }
     }

@@ -5,7 +5,8 @@ use super::ideas::{idea, ids};
 use crate::ids::{Endpoint, ServerId};
 use crate::sentence::Topic;
 use crate::sim::{Node, World};
-use crate::view::claim::{Bottleneck, Claim, Obstacle, statements_of};
+use crate::view::claim::{Bottleneck, Claim, Obstacle};
+use crate::view::state::diagnose;
 
 /// The repair of the obstacle that the state line names, if the cluster or its leader is blocked.
 pub(super) fn of_obstacle(world: &World) -> Option<Suggestion> {
@@ -26,13 +27,22 @@ fn speed_up(world: &World, bottleneck: Bottleneck) -> Option<Suggestion> {
 }
 
 fn of_claims(world: &World) -> Option<Suggestion> {
-    let statements = statements_of(world).into_iter();
+    // A variant's state line predicts nothing, but a fault that blocks correct Raft still needs its repair.
+    let statements = diagnose(world, false).into_iter();
+    let mut request = None;
     let blocked = statements.filter(|statement| statement.topic != Topic::Servers);
     blocked
         .flat_map(|statement| statement.claims)
         .find_map(|claim| {
             if let Claim::StaysJoint(_) = claim {
                 return Some(idea("complete the change", "leave joint"));
+            }
+            // A request commits the older entries only if no fault is in the way, so it comes last.
+            if let Claim::AwaitsRequest(leader, _) = claim {
+                request = world
+                    .outline(leader)
+                    .filter(|log| log.committed < log.last)
+                    .map(|_| leader);
             }
             if let Claim::Slow(all) = claim {
                 return all.into_iter().find_map(|slow| speed_up(world, slow));
@@ -63,6 +73,7 @@ fn of_claims(world: &World) -> Option<Suggestion> {
                 _ => heal(),
             })
         })
+        .or_else(|| request.map(|id| idea(format!("send {id} a request"), format!("request {id}"))))
 }
 
 /// A repair for each kind of fault that exists.
