@@ -27,9 +27,12 @@ pub(crate) struct Check {
 
 /// Whether a file holds an author's work. It need not be an input: `--save *.scope` takes the first script as the record.
 fn is_source(file: &Path, inputs: &[String]) -> bool {
-    let extension = file.extension().and_then(|extension| extension.to_str());
+    let is_script = file
+        .extension()
+        .is_some_and(|ending| ending.eq_ignore_ascii_case("scope"));
+    let is_page = format_of(&file.to_string_lossy()).is_some();
     let has_text = file.metadata().is_ok_and(|file| file.len() > 0);
-    matches!(extension, Some("scope" | "md" | "html")) && has_text && Record::read(file).is_err()
+    (is_script || is_page) && has_text && Record::read(file).is_err()
         || inputs.iter().any(|input| is_same_file(input, file))
 }
 

@@ -247,11 +247,12 @@ fn the_examples_of_the_help_work_outside_a_checkout() {
 fn no_trace_record_or_picture_replaces_a_script() {
     const SCRIPT: &str = "until leader\n";
     let folder = empty_folder("overwrite");
-    let files = ["one.scope", "other"].map(|name| folder.join(name));
+    let files = ["one.scope", "page.qmd", "other"].map(|name| folder.join(name));
     let lines = [
         "run other --trace ./other",
         "check other --save other",
         "check --save one.scope other",
+        "check --save page.qmd other",
         #[cfg(feature = "picture")]
         "picture other -o other",
     ];
