@@ -638,6 +638,10 @@ fn the_first_suggestion_unblocks_a_leader_without_a_no_op_or_under_a_variant() {
             "request S2",
         ),
         (
+            "servers 3; set no-op off; wait 1s; request S1; until S2 log 1; crash S1; timeout S2; wait 1s; drop all AppendEntriesReply; wait 2s",
+            "drop none",
+        ),
+        (
             "servers 1; set variant next-index-from-one; wait 1s; crash S1; disk S1 2s; restart S1; wait 5s",
             "disk S1 ok",
         ),

@@ -211,9 +211,11 @@ pub(super) fn has_ended(now: &Experiment<'_>, id: ClientId) -> Verdict {
         };
         let applied = now.outline(witness).applied;
         let term = |world: &World, id| world.server(id)?.raft()?.log().term_at(Index::new(applied));
-        // An unsafe variant can replace the committed end of a session. The page then halts at that violation.
+        // An unsafe variant can replace committed entries, such as a session's end. The page then halts at that violation.
         let is_overwritten = known_harm(later) == Some(Harm::Unsafe)
-            && term(later, leader) != term(now.world, witness);
+            && term(later, leader)
+                .zip(term(now.world, witness))
+                .is_some_and(|(new, old)| new != old);
         later.outline(leader).unwrap().applied >= applied && !is_overwritten
     };
     // Another ensemble may have the session, with zxids of its own. Its client could then still write.

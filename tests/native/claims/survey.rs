@@ -327,6 +327,16 @@ impl Survey {
     }
 }
 
+/// Whether `commit-scan-stops` holds a leader at an entry of an older term, which no repair changes.
+fn is_commit_scan_stuck(world: &World) -> bool {
+    let mut replicas = leaders(world).filter_map(|id| world.server(id)?.raft());
+    world.settings().raft.algorithm.variant == Some(Variant::CommitScanStops)
+        && replicas.any(|leader| {
+            let term = leader.log().term_at(leader.commit_index().next());
+            term.is_some_and(|term| term < leader.term())
+        })
+}
+
 /// Follows the first suggestion until a leader has committed its log.
 fn is_repaired_by_try(mut world: World) -> bool {
     (0..10).any(|_| {
@@ -337,11 +347,8 @@ fn is_repaired_by_try(mut world: World) -> bool {
             past: &Past::default(),
             runs_on: true,
         };
-        // This variant never commits past an entry of an older term, so a repair can only bring a leader back.
-        let cannot_commit =
-            world.settings().raft.algorithm.variant == Some(Variant::CommitScanStops);
         let goes_on = copy.within(Duration::from_secs(5), |later| {
-            commits(later) || cannot_commit && leaders(later).next().is_some()
+            commits(later) || is_commit_scan_stuck(later)
         });
         world.run_until(world.now() + Duration::from_secs(if goes_on { 0 } else { 5 }));
         goes_on

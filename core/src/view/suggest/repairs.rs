@@ -11,7 +11,27 @@ use crate::view::state::diagnose;
 /// The repair of the obstacle that the state line names, if the cluster or its leader is blocked.
 pub(super) fn of_obstacle(world: &World) -> Option<Suggestion> {
     let is_dropping = !world.network().dropped_kinds().is_empty();
-    of_claims(world).or_else(|| is_dropping.then(|| idea("stop dropping messages", "drop none")))
+    // A variant's state line predicts nothing, but a fault that blocks correct Raft still needs its repair.
+    let statements = diagnose(world, false).into_iter();
+    let blocked = statements.filter(|statement| statement.topic != Topic::Servers);
+    let claims: Vec<_> = blocked.flat_map(|statement| statement.claims).collect();
+    let request = claims
+        .iter()
+        .find_map(|claim| awaited_request(world, claim));
+    // A request commits older entries only if no fault is in the way, so it comes last.
+    of_claims(world, claims)
+        .or_else(|| is_dropping.then(|| idea("stop dropping messages", "drop none")))
+        .or(request)
+}
+
+/// The request that a leader without a no-op needs to commit its log.
+fn awaited_request(world: &World, claim: &Claim) -> Option<Suggestion> {
+    let Claim::AwaitsRequest(id, _) = *claim else {
+        return None;
+    };
+    let leader = world.outline(id)?;
+    (leader.committed < leader.last)
+        .then(|| idea(format!("send {id} a request"), format!("request {id}")))
 }
 
 /// A repair returns to the settings, so it does not help if they are the cause.
@@ -26,54 +46,40 @@ fn speed_up(world: &World, bottleneck: Bottleneck) -> Option<Suggestion> {
         .then(|| idea(format!("repair {to}'s disk"), format!("disk {to} ok")))
 }
 
-fn of_claims(world: &World) -> Option<Suggestion> {
-    // A variant's state line predicts nothing, but a fault that blocks correct Raft still needs its repair.
-    let statements = diagnose(world, false).into_iter();
-    let mut request = None;
-    let blocked = statements.filter(|statement| statement.topic != Topic::Servers);
-    blocked
-        .flat_map(|statement| statement.claims)
-        .find_map(|claim| {
-            if let Claim::StaysJoint(_) = claim {
-                return Some(idea("complete the change", "leave joint"));
+fn of_claims(world: &World, claims: Vec<Claim>) -> Option<Suggestion> {
+    claims.into_iter().find_map(|claim| {
+        if let Claim::StaysJoint(_) = claim {
+            return Some(idea("complete the change", "leave joint"));
+        }
+        if let Claim::Slow(all) = claim {
+            return all.into_iter().find_map(|slow| speed_up(world, slow));
+        }
+        // Cut links come first, because one act heals them all.
+        let obstacles = claim
+            .cause()?
+            .obstacles
+            .iter()
+            .filter(|(.., obstacle)| *obstacle <= Obstacle::Loss);
+        let (_, id, obstacle) = *obstacles.clone().min_by_key(|(_, id, obstacle)| {
+            (*obstacle < Obstacle::Cut, world.is_retired(*id), *obstacle)
+        })?;
+        let stopped = obstacles
+            .filter(|(.., obstacle)| *obstacle <= Obstacle::Paused)
+            .count();
+        Some(match obstacle {
+            Obstacle::Down | Obstacle::Paused
+                if stopped > 1
+                    && let Some(all) = restart_all(world) =>
+            {
+                all
             }
-            // A request commits the older entries only if no fault is in the way, so it comes last.
-            if let Claim::AwaitsRequest(leader, _) = claim {
-                request = world
-                    .outline(leader)
-                    .filter(|log| log.committed < log.last)
-                    .map(|_| leader);
-            }
-            if let Claim::Slow(all) = claim {
-                return all.into_iter().find_map(|slow| speed_up(world, slow));
-            }
-            // Cut links come first, because one act heals them all.
-            let obstacles = claim
-                .cause()?
-                .obstacles
-                .iter()
-                .filter(|(.., obstacle)| *obstacle <= Obstacle::Loss);
-            let (_, id, obstacle) = *obstacles.clone().min_by_key(|(_, id, obstacle)| {
-                (*obstacle < Obstacle::Cut, world.is_retired(*id), *obstacle)
-            })?;
-            let stopped = obstacles
-                .filter(|(.., obstacle)| *obstacle <= Obstacle::Paused)
-                .count();
-            Some(match obstacle {
-                Obstacle::Down | Obstacle::Paused
-                    if stopped > 1
-                        && let Some(all) = restart_all(world) =>
-                {
-                    all
-                }
-                Obstacle::Down => restart(id),
-                Obstacle::Paused => resume(id.into()),
-                Obstacle::DiskFull => make_room(id),
-                Obstacle::Loss => idea("stop losing messages", "network loss 0%"),
-                _ => heal(),
-            })
+            Obstacle::Down => restart(id),
+            Obstacle::Paused => resume(id.into()),
+            Obstacle::DiskFull => make_room(id),
+            Obstacle::Loss => idea("stop losing messages", "network loss 0%"),
+            _ => heal(),
         })
-        .or_else(|| request.map(|id| idea(format!("send {id} a request"), format!("request {id}"))))
+    })
 }
 
 /// A repair for each kind of fault that exists.
