@@ -275,6 +275,7 @@ class Asked {
     } catch {
       return;
     }
+    this.element.isReplaying = recording === this.answer;
     figure.pause();
     figure.watchGoal(this.element.question.until);
     const [, number, unit] = /^end ([\d.]+)(s|ms|us)/m.exec(recording) ?? [];

@@ -128,6 +128,8 @@ export class QuorumQuestion extends HTMLElement {
   isAnswered = false;
   // Whether the page asks the question under another seed than its author's.
   isReseeded = false;
+  // Whether the page is replaying a stored solution, whose verdict must not scroll away from what the reader looks at.
+  isReplaying = false;
   // Whether one block has made both the question and its figure.
   ownsFigure = false;
   #authorsHeader;
@@ -414,7 +416,8 @@ export class QuorumQuestion extends HTMLElement {
     this.figure.pause();
     // Without a reason of its own, what the cluster is like now says why that was right.
     this.#said(`✓ Done. ${this.#filled(because || "{state}")}`).classList.add("done");
-    this.#announce(result.textContent);
+    if (!this.isReplaying) this.#announce(result.textContent);
+    this.isReplaying = false;
     this.isAnswered = true;
     this.dispatchEvent(new CustomEvent("quorum-answered", { bubbles: true, composed: true, detail: { right: true } }));
   }

@@ -109,6 +109,26 @@ fn an_attempt_of_release_0_1_5_is_finished_and_scored_under_its_own_behaviour() 
 }
 
 #[test]
+fn a_replayed_solution_does_not_scroll_away_from_the_result() {
+    let folder = tempfile::tempdir().unwrap();
+    let (_site, browser) = open(folder.path(), "liars#challenge");
+    browser.execute(ANSWER, &[json!(0), json!(true)]);
+    // Only the lower edge of the figure is in the window, so a verdict would scroll up to it.
+    let scrolls = browser.execute(
+        "document.body.style.paddingBottom = '100vh';
+        scrollBy({ top: all[0].figure.getBoundingClientRect().bottom - 150, behavior: 'instant' });
+        const scrolls = [];
+        window.scrollBy = ({ top }) => scrolls.push(top);
+        const verdict = new Promise((done) => addEventListener('quorum-answered', done));
+        await Promise.all([finish(), verdict]);
+        return scrolls;",
+        &[],
+    );
+    assert_eq!(browser.text(".foot h2"), "1 of 1 are right");
+    assert_eq!(scrolls, json!([]));
+}
+
+#[test]
 fn a_solution_from_before_the_start_is_not_stored() {
     let folder = tempfile::tempdir().unwrap();
     let (_site, browser) = open(folder.path(), "liars#challenge");
