@@ -170,6 +170,16 @@ const CASES: &[(&str, &str)] = &[
 /// A script, what the state line says at its end, and a false sentence that is near at hand.
 const TRAPS: &[(&str, &str, &str)] = &[
     (
+        "protocol zab; servers 3; wait 1s; client A open S3 timeout 4s; wait 200ms; client A create /a; until znode /a on S3; hold m138; crash S1; crash S2; wait 50ms",
+        "A waits for an answer to create /a.",
+        "but no leader has a majority",
+    ),
+    (
+        "protocol zab; servers 3; wait 1s; client A open S3 timeout 4s; wait 200ms; client A create /a; pause A; wait 200ms; crash S1; crash S2; wait 500ms; resume A",
+        "A waits for an answer to create /a.",
+        "but no leader has a majority",
+    ),
+    (
         "protocol raft; servers 6; seed 2; given S1 log 1 1 3 3 3 5; given S2 log 1 1 6 6 6 6 6; given S3 log 1 1 1 1 1 1; given S4 S5 S6 log 1 1; timeout S1; until S1 leader",
         "S1 overwrites them if it stays leader.",
         "will overwrite",

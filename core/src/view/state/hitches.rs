@@ -21,6 +21,15 @@ pub(super) fn is_arriving(
     })
 }
 
+/// Whether the answer may be a message that is held, or one that a resumed client has yet to read.
+pub(crate) fn may_have_answer(ground: Ground<'_>, client: ClientId, server: ServerId) -> bool {
+    let mut flying = ground.world.network().flying();
+    let is_held = flying.any(|message| {
+        message.held && (message.from, message.to) == (server.into(), client.into())
+    });
+    is_held || ground.world.has_unread_input(client)
+}
+
 /// The fault between a client and a server. `is_owed` says that the server has the client's request already.
 pub(crate) fn hitch(
     ground: Ground<'_>,
@@ -28,12 +37,7 @@ pub(crate) fn hitch(
     server: ServerId,
     is_owed: bool,
 ) -> Option<Hitch> {
-    // The answer may be a message that is held, or one that a resumed client has yet to read.
-    let mut flying = ground.world.network().flying();
-    let is_held = flying.any(|message| {
-        message.held && (message.from, message.to) == (server.into(), client.into())
-    });
-    if is_held || ground.world.has_unread_input(client) {
+    if may_have_answer(ground, client, server) {
         None
     } else if !ground.world.node(server)?.is_up() {
         Some(Hitch::Down)
@@ -93,7 +97,10 @@ pub(super) fn no_answer(
         operation.request.as_ref().is_none_or(Request::is_write) && !client.is_read_only();
     on_connection(ground, id, client).or_else(|| {
         let hitch = no_commit(ground, client.server()).filter(|_| needs_commit);
-        hitch.filter(|_| !may_apply_more(ground, client.server()))
+        hitch.filter(|_| {
+            !may_have_answer(ground, id, client.server())
+                && !may_apply_more(ground, client.server())
+        })
     })
 }
 

@@ -55,7 +55,7 @@ use crate::spec::Replication;
 use claim::Statement;
 pub use client::has_left;
 use ground::Ground;
-pub(crate) use hitches::hitch;
+pub(crate) use hitches::{hitch, may_have_answer};
 pub(super) use session::has_session_ended;
 pub use session::session_status;
 pub(super) use standing::is_exclusive;

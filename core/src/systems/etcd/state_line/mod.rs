@@ -19,7 +19,7 @@ use crate::sim::ground::Ground;
 use crate::sim::host::ClientState;
 use crate::sim::{Node, World};
 use crate::time::Duration;
-use crate::view::{hitch, leader_of};
+use crate::view::{hitch, leader_of, may_have_answer};
 use claim::{Claim, Obstacle};
 
 /// How long the state line mentions an answer.
@@ -225,7 +225,9 @@ fn waits(world: &World, id: ClientId, client: &Client) -> Option<Said> {
     let obstacle = hitch(ground, id, at, is_owed)
         .map(Obstacle::Unreachable)
         .or(unready)
-        .filter(|_| !is_connected || !ground.is_arriving(at, id) && !world.has_unread_input(id));
+        .filter(|_| {
+            !is_connected || !ground.is_arriving(at, id) && !may_have_answer(ground, id, at)
+        });
     let (urgency, claim) = if is_connected {
         (
             Urgency::Deciding,
