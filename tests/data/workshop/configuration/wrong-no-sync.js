@@ -1,4 +1,4 @@
-// NONODE: after a lost reply, `exists` can miss the pending delete, and the second delete fails.
+// exists on line 11 misses that write: after a lost reply, the repeated delete or create then fails.
 const KEYS = ["host", "port", "password"];
 
 async function readAll(zk) {
@@ -8,7 +8,7 @@ async function readAll(zk) {
 }
 
 async function publish(zk, config) {
-  if ((await zk.exists("/config/ready")).stat) await zk.delete("/config/ready");
+  if ((await zk.exists("/config/ready")).stat) await zk.delete("/config/ready"); // blamed
   for (const key of KEYS) await zk.setData(`/config/${key}`, config[key]);
   await zk.create("/config/ready");
 }
