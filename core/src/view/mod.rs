@@ -110,10 +110,10 @@ pub use server::{
     SnapshotView, TimerView, TransferView, Vote,
 };
 pub use service::{MAX_MESH, acts_of, board_of, details_of, parameters_of};
-pub(crate) use state::{hitch, may_have_answer};
 #[doc(hidden)]
 pub use state::{claim, session_status, standing};
 pub use state::{clients_first, has_left, state_of};
+pub(crate) use state::{hitch, may_have_answer};
 pub use storage::{CompartmentView, MachineView, RecordView, StorageView, storage_of};
 pub(crate) use story::{Folded, List, effect_words, fold_story, is_heard, is_told, plain_line};
 pub(crate) use story::{Memory, partition_words, recipes as recipe_words, word};
