@@ -415,3 +415,28 @@ fn a_question_is_judged_with_the_readers_slider() {
     );
     assert_eq!(browser.eval(is_kept), true);
 }
+
+#[test]
+fn no_table_makes_its_chapter_wider_than_a_phone() {
+    let site = Site::dist();
+    let browser = Browser::start(&site);
+    // These chapters have the widest tables.
+    for chapter in [
+        "consistency",
+        "own-leader",
+        "three-locks",
+        "your-own-election",
+    ] {
+        browser.open(&format!("{chapter}.html"));
+        for width in [390, 320] {
+            browser.resize(width, 844);
+            let edge = browser.eval(
+                "Math.max(...$$('main > table').map(table => table.getBoundingClientRect().right))",
+            );
+            assert!(
+                edge.as_f64().unwrap() <= f64::from(width),
+                "{chapter} at {width} px: {edge}"
+            );
+        }
+    }
+}
