@@ -170,6 +170,11 @@ const CASES: &[(&str, &str)] = &[
 /// A script, what the state line says at its end, and a false sentence that is near at hand.
 const TRAPS: &[(&str, &str, &str)] = &[
     (
+        "protocol etcd; servers 3; wait 1s; client A open S3; wait 200ms; client A put a 1; until key a on S3; hold m130; crash S1; crash S2; wait 20ms; timeout S3; wait 1ms",
+        "A waits for S3 to answer `put a 1`.",
+        "but S3 knows no leader",
+    ),
+    (
         "protocol zab; servers 3; wait 1s; client A open S3 timeout 4s; wait 200ms; client A create /a; until znode /a on S3; hold m138; crash S1; crash S2; wait 50ms",
         "A waits for an answer to create /a.",
         "but no leader has a majority",
