@@ -35,20 +35,20 @@ fn samples(subfolder: &str, extension: &str) -> Vec<String> {
 /// The shared links of all releases, the oldest first. Each is its path without an extension.
 pub fn links() -> Vec<String> {
     let links = [
-        "ac2cf1b", "7384e89", "f1b7b890", "85eebbd2", "b96f713a", "b02b59e7",
+        "ac2cf1b", "7384e89", "f1b7b890", "85eebbd2", "b96f713a", "b02b59e7", "416c1da8",
     ]
     .map(|release| samples(&format!("{release}/links"), ".url"))
     .concat();
-    assert_eq!(links.len(), 38);
+    assert_eq!(links.len(), 44);
     links
 }
 
 /// The runs that the laboratory saved as files. Each is its path without an extension.
 pub fn runs() -> Vec<String> {
-    let runs = ["85eebbd2/runs", "b96f713a/runs", "b02b59e7/runs"]
-        .map(|folder| samples(folder, ".scope"))
+    let runs = ["85eebbd2", "b96f713a", "b02b59e7", "416c1da8"]
+        .map(|release| samples(&format!("{release}/runs"), ".scope"))
         .concat();
-    assert_eq!(runs.len(), 11);
+    assert_eq!(runs.len(), 14);
     runs
 }
 
@@ -59,17 +59,20 @@ pub fn scripts() -> Vec<String> {
         "b96f713a/serve",
         "b02b59e7/scripts",
         "b02b59e7/serve",
+        "416c1da8/scripts",
     ]
     .map(|folder| samples(folder, ".scope"))
     .concat();
-    assert_eq!(scripts.len(), 7);
+    assert_eq!(scripts.len(), 10);
     scripts
 }
 
 /// The questions that Share has written. Each is its path without an extension.
 pub fn questions() -> Vec<String> {
-    let questions = samples("b02b59e7/questions", ".url");
-    assert_eq!(questions.len(), 2);
+    let questions = ["b02b59e7/questions", "416c1da8/questions"]
+        .map(|folder| samples(folder, ".url"))
+        .concat();
+    assert_eq!(questions.len(), 3);
     questions
 }
 

@@ -7,6 +7,7 @@ mod v0_1_2;
 mod v0_1_3;
 mod v0_1_4;
 mod v0_1_5;
+mod v0_1_6;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -26,6 +27,7 @@ const V0_1_2: Release = Release("f1b7b890");
 const V0_1_3: Release = Release("85eebbd2");
 const V0_1_4: Release = Release("b96f713a");
 const V0_1_5: Release = Release("b02b59e7");
+const V0_1_6: Release = Release("416c1da8");
 
 /// The scenarios that meet a fault which has been corrected since. `docs/reference/upgrade-steps.md` describes each fault.
 const CORRECTED: [&str; 6] = [
@@ -162,8 +164,13 @@ impl Release {
         }
     }
 
-    /// Asserts that all scenarios pass, and that only the `corrected` ones end in another state.
+    /// Asserts that all scenarios pass, and that only those in [`CORRECTED`] and `also` end in another state.
     fn assert_scenarios(self, count: usize, also: &[&str], release_name: &str) {
+        self.assert_changed_scenarios(count, &[&CORRECTED[..], also].concat(), release_name);
+    }
+
+    /// Asserts that all scenarios pass, and that only the `corrected` ones end in another state.
+    fn assert_changed_scenarios(self, count: usize, corrected: &[&str], release_name: &str) {
         let scenarios = self.files("scenarios", ".scope").join(" ");
         assert_eq!(
             self.tool(&format!("check {scenarios}")).lines().count(),
@@ -175,7 +182,7 @@ impl Release {
             .lines()
             .filter_map(|line| line.strip_prefix("failed  "))
             .collect();
-        let mut corrected = [&CORRECTED[..], also].concat();
+        let mut corrected = corrected.to_vec();
         corrected.sort_unstable();
         assert_eq!(changed, corrected, "{out}");
         let notice = format!("release {release_name} then");
@@ -262,14 +269,14 @@ fn released_examinations_keep_their_scores() {
 #[test]
 #[ignore = "runs all built-in questions: cargo xtask test --only native/others"]
 fn hand_ins_that_draw_from_every_question_keep_their_scores() {
-    for release in [V0_1_3, V0_1_4, V0_1_5] {
+    for release in [V0_1_3, V0_1_4, V0_1_5, V0_1_6] {
         release.assert_grades("revision.txt --course course --csv", 0, "revision.csv");
     }
 }
 
 #[test]
 fn released_flags_and_rules_still_exist() {
-    for release in [AC2CF1B, V0_1_1, V0_1_2, V0_1_3, V0_1_4, V0_1_5] {
+    for release in [AC2CF1B, V0_1_1, V0_1_2, V0_1_3, V0_1_4, V0_1_5, V0_1_6] {
         for (file, query) in [
             ("callers/flags.txt", "{} -h"),
             ("callers/rules.txt", "rules {} --names"),
@@ -290,7 +297,7 @@ fn released_flags_and_rules_still_exist() {
 
 #[test]
 fn the_json_of_a_run_holds_all_that_it_held() {
-    for release in [AC2CF1B, V0_1_1, V0_1_2, V0_1_3, V0_1_4, V0_1_5] {
+    for release in [AC2CF1B, V0_1_1, V0_1_2, V0_1_3, V0_1_4, V0_1_5, V0_1_6] {
         for file in release.files("callers", ".json") {
             let script = file.replace("callers", "links").replace(".json", ".scope");
             let mut then = json(&release.read(&file));
