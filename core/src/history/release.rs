@@ -9,7 +9,7 @@ use crate::view::digest_of;
 pub const RELEASE: &str = env!("CARGO_PKG_VERSION");
 
 /// The first release of each behaviour. Two releases shared the version 0.1.0, so their commits name them.
-const RELEASES: [(u32, &str); 8] = [
+const RELEASES: [(u32, &str); 9] = [
     (3, "709ade7"),
     (9, "ac2cf1b"),
     (10, "0.1.1"),
@@ -18,6 +18,7 @@ const RELEASES: [(u32, &str); 8] = [
     (13, "0.1.4"),
     (14, "0.1.5"),
     (15, "0.1.6"),
+    (16, "0.1.7"),
 ];
 
 /// The last behaviour whose recordings end with [`World::digest`]. Later recordings end with [`digest_of`].
