@@ -13,7 +13,7 @@ pub(crate) type Page = BTreeMap<String, Cow<'static, [u8]>>;
 static INSIDE: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/page.rs"));
 
 /// A file that only a built page has.
-const LANDMARK: &str = "quorum-scope.js";
+pub(crate) const LANDMARK: &str = "quorum-scope.js";
 
 /// The length of a gzip header without optional fields, as the page's build writes it.
 const GZIP_HEADER: usize = 10;

@@ -5,7 +5,7 @@
 //!
 //! `commands` has each command with its arguments, and the other modules never import a command. `document`
 //! reads Markdown and its blocks for all commands, and `raft_trace` writes the simulator's runs as Raft traces. The
-//! command `new` writes the folder `cli/template`.
+//! command `new` writes the folder `cli/template`. Every file is written through `output`.
 
 mod built_page;
 mod check;
@@ -17,6 +17,7 @@ pub mod document;
 pub mod fuzz;
 mod grading;
 mod narration;
+mod output;
 mod raft_trace;
 mod run;
 mod source;
@@ -58,6 +59,12 @@ impl From<Verdict> for ExitCode {
 /// Does what the command line says.
 pub fn main() -> ExitCode {
     commands::run().into()
+}
+
+/// The commands and their arguments, for the test that no option which names an output is forgotten.
+#[doc(hidden)]
+pub fn arguments() -> clap::Command {
+    <commands::Args as clap::CommandFactory>::command()
 }
 
 /// Prints a line on the standard output. Errors are ignored, because the reader may have closed the pipe.

@@ -95,9 +95,8 @@ impl Record {
         })
     }
 
-    pub(crate) fn write(&self, file: &Path) -> Result<(), String> {
-        let text = serde_json::to_string_pretty(self).expect("a record has names for all it holds");
-        std::fs::write(file, text + "\n").map_err(|error| format!("{}: {error}", file.display()))
+    pub(crate) fn to_json(&self) -> String {
+        serde_json::to_string_pretty(self).expect("a record has names for all it holds") + "\n"
     }
 
     pub(crate) fn add(&mut self, name: String, ran: Ran) {

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use quorumscope_core::history::RELEASE;
 
-use super::new::create;
 use crate::grading::assignment;
+use crate::output::create;
 use crate::{Verdict, print_line};
 
 #[derive(clap::Args, Debug)]

@@ -4,9 +4,9 @@ use std::path::PathBuf;
 
 use quorumscope_site::built_in_chapters;
 
-use super::new::create;
 use crate::course::{BUILT_IN, built_in, contents};
 use crate::document::chapter;
+use crate::output::create;
 use crate::{Verdict, print_line};
 
 #[derive(clap::Args, Debug)]

@@ -9,7 +9,7 @@ use crate::check::{
 };
 use crate::document::format_of;
 use crate::grading::assignment::{self, Assignment};
-use crate::source::is_same_file;
+use crate::output::{Inputs, Kind, Output};
 use crate::{Verdict, course, print_line};
 
 #[derive(clap::Args, Debug)]
@@ -25,26 +25,10 @@ pub(crate) struct Check {
     pub(crate) against: Option<PathBuf>,
 }
 
-/// Whether a file holds an author's work. It need not be an input: `--save *.scope` takes the first script as the record.
-fn is_source(file: &Path, inputs: &[String]) -> bool {
-    let is_script = file
-        .extension()
-        .is_some_and(|ending| ending.eq_ignore_ascii_case("scope"));
-    let is_page = format_of(&file.to_string_lossy()).is_some();
-    let has_text = file.metadata().is_ok_and(|file| file.len() > 0);
-    (is_script || is_page) && has_text && Record::read(file).is_err()
-        || inputs.iter().any(|input| is_same_file(input, file))
-}
-
 pub(crate) fn check(task: &Check) -> Result<Verdict, String> {
-    if let Some(file) = &task.save
-        && is_source(file, &task.files)
-    {
-        return Err(format!(
-            "{}: --save would overwrite this script or page. Choose another file for the record",
-            file.display()
-        ));
-    }
+    // The record of `--against` is left out, because saving over it is the way to update it.
+    let inputs = Inputs::new(&task.files);
+    let output = Output::claim_option(task.save.as_deref(), Kind::Record, &inputs)?;
     let saved = task.against.as_deref().map(Record::read).transpose()?;
     let mut record = Record::new();
     let mut worst = Verdict::Held;
@@ -65,8 +49,8 @@ pub(crate) fn check(task: &Check) -> Result<Verdict, String> {
     for file in &task.files {
         check_path(file, &mut report);
     }
-    if let Some(file) = &task.save {
-        record.write(file)?;
+    if let Some(output) = output {
+        output.write(record.to_json())?;
     }
     Ok(worst)
 }

@@ -1,6 +1,6 @@
 //! `quorumscope conform`: replays recorded traces, and says what differs.
 
-use std::fs;
+use std::path::PathBuf;
 
 use clap::value_parser;
 use quorumscope_core::script::limits::MAX_SERVERS;
@@ -9,6 +9,7 @@ use serde_json::Value;
 
 use super::values::one_of;
 use crate::conform::{Difference, Scenario, Service, difference, etcd, parse_from, replay};
+use crate::output::{Inputs, Kind, Output};
 use crate::source::{self, MAX_FILE_BYTES};
 use crate::{Verdict, print_line};
 
@@ -30,7 +31,7 @@ pub(crate) struct Conform {
     verbose: bool,
     /// Write the simulator's results to this file as a trace.
     #[arg(long, value_name = "OUT")]
-    trace: Option<String>,
+    trace: Option<PathBuf>,
 }
 
 /// How scenarios came out.
@@ -56,6 +57,8 @@ pub(crate) fn conform(task: &Conform) -> Result<Verdict, String> {
         quorumscope_core::etcd::trace::PROTOCOL => Service::Etcd,
         _ => Service::ZooKeeper,
     };
+    let inputs = Inputs::new([&task.file]);
+    let trace = Output::claim_option(task.trace.as_deref(), Kind::Replay, &inputs)?;
     let scenarios = read(service, &task.file, task.only.as_deref())?;
     let mut tally = Tally::default();
     let mut seen = Vec::new();
@@ -90,8 +93,8 @@ pub(crate) fn conform(task: &Conform) -> Result<Verdict, String> {
             _ => format!("; not replayed: {damaged}"),
         }
     ));
-    if let Some(file) = &task.trace {
-        write_trace(file, &seen).map_err(|error| format!("{file}: {error}"))?;
+    if let Some(trace) = trace {
+        trace.write(trace_of(&seen))?;
     }
     Ok(match (failed, damaged) {
         (0, 0) => Verdict::Held,
@@ -149,8 +152,8 @@ fn report(
     }
 }
 
-/// Writes what was seen in the form of the traces.
-fn write_trace(file: &str, seen: &[(&Scenario, Vec<Value>)]) -> std::io::Result<()> {
+/// What was seen, in the form of the traces.
+fn trace_of(seen: &[(&Scenario, Vec<Value>)]) -> String {
     let mut text = String::new();
     for (scenario, actual) in seen {
         for line in std::iter::once(&scenario.header).chain(actual) {
@@ -158,5 +161,5 @@ fn write_trace(file: &str, seen: &[(&Scenario, Vec<Value>)]) -> std::io::Result<
             text.push('\n');
         }
     }
-    fs::write(file, text)
+    text
 }

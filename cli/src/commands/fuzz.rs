@@ -13,10 +13,11 @@ use quorumscope_core::sim::Settings;
 
 use super::link;
 use super::values::{duration, one_of, servers};
-use crate::fuzz::results::{Report, ResultError};
+use crate::fuzz::results::Report;
 use crate::fuzz::trial::{run_seed_with, script_of_seed, shows};
 use crate::fuzz::{Finding, Options, Outcome, pool};
 use crate::fuzz::{Seeds, Share};
+use crate::output::{Checkpoint, Kind};
 use crate::{Verdict, print_error, print_line};
 
 #[derive(clap::Args, Debug)]
@@ -108,8 +109,7 @@ pub(crate) fn fuzz(task: &Fuzz) -> Result<Verdict, String> {
     let seeds = Seeds::new(&task.seeds, task.partition);
     let report = Report::new(seeds, &options).with_settings(&changes);
     let report = match &task.resume {
-        Some(file) => go_on(report, file, run_seed, task.keep_going)
-            .map_err(|error| format!("{}: {error}", file.display()))?,
+        Some(file) => go_on(report, file, run_seed, task.keep_going)?,
         None => run(report, run_seed, task.keep_going, |_| Ok(())).0,
     };
     print(&report, task.json, &task.page);
@@ -122,13 +122,16 @@ fn go_on(
     file: &Path,
     run_seed: impl Fn(u64) -> Outcome + Sync,
     keep_going: bool,
-) -> Result<Report, ResultError> {
-    let report = report.resumed_from(file)?;
+) -> Result<Report, String> {
+    let report =
+        (report.resumed_from(file)).map_err(|error| format!("{}: {error}", file.display()))?;
+    let checkpoint = Checkpoint::claim(file, Kind::FuzzResult)?;
+    let save = |report: &Report| checkpoint.write(&report.to_json());
     // A file that cannot be written is an error now, and not after hours of work.
-    report.write(file)?;
-    let (report, saved) = run(report, run_seed, keep_going, |report| report.write(file));
+    save(&report)?;
+    let (report, saved) = run(report, run_seed, keep_going, save);
     saved?;
-    report.write(file)?;
+    save(&report)?;
     Ok(report)
 }
 
@@ -137,8 +140,8 @@ fn run(
     mut report: Report,
     run_seed: impl Fn(u64) -> Outcome + Sync,
     keep_going: bool,
-    save: impl Fn(&Report) -> Result<(), ResultError> + Sync,
-) -> (Report, Result<(), ResultError>) {
+    save: impl Fn(&Report) -> Result<(), String> + Sync,
+) -> (Report, Result<(), String>) {
     let is_enough = !keep_going && !report.findings.is_empty();
     let Some(part) = report.parts.first().copied().filter(|_| !is_enough) else {
         return (report, Ok(()));

@@ -42,7 +42,7 @@ const EXIT_CODES: &str = "Exit codes: 0 for success, 1 for a failed expectation 
 
 #[derive(Parser, Debug)]
 #[command(name = NAME, version, about = ABOUT, after_help = EXIT_CODES)]
-struct Args {
+pub(crate) struct Args {
     #[command(subcommand)]
     task: Task,
 }

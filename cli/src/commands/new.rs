@@ -1,9 +1,9 @@
 //! `quorumscope new`: a course folder for a lecturer to start from.
 
-use std::fs::{self, File};
-use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::fs;
+use std::path::PathBuf;
 
+use crate::output::create;
 use crate::{Verdict, print_line};
 
 /// The files of a new course.
@@ -43,11 +43,4 @@ pub(crate) fn new(New { folder }: &New) -> Result<Verdict, String> {
         "The course is in {shown}. See it with `quorumscope course {shown}`."
     ));
     Ok(Verdict::Held)
-}
-
-/// Writes a file that does not exist yet.
-pub(super) fn create(file: &Path, text: &str) -> Result<(), String> {
-    fs::create_dir_all(file.parent().unwrap_or(file))
-        .and_then(|()| File::create_new(file)?.write_all(text.as_bytes()))
-        .map_err(|error| format!("{} cannot be created: {error}", file.display()))
 }

@@ -10,8 +10,9 @@ use quorumscope_core::view::{state_of, suggestions_of};
 use super::script::ScriptArgs;
 use super::values::{client, time};
 use crate::narration::Narration;
+use crate::output::{Inputs, Kind, Output};
 use crate::run::{Finished, complaints, release_notice, run_to_end, undecided};
-use crate::source::{Source, check_output};
+use crate::source::Source;
 use crate::{Verdict, print_line, raft_trace};
 
 #[derive(clap::Args, Debug)]
@@ -40,7 +41,8 @@ pub(crate) struct Run {
 }
 
 pub(crate) fn run(task: &Run) -> Result<Verdict, String> {
-    check_output(&task.script.file, task.trace.as_deref(), "trace")?;
+    let inputs = Inputs::new([&task.script.file]);
+    let trace = Output::claim_option(task.trace.as_deref(), Kind::RaftTrace, &inputs)?;
     let source = task.script.read()?;
     let (mut player, name) = (source.open()?, &source.name);
     // An empty script is a default cluster, but an empty file is more often a recording that was lost.
@@ -101,11 +103,11 @@ pub(crate) fn run(task: &Run) -> Result<Verdict, String> {
     for line in undecided(&player, task.verdict) {
         eprintln!("{name}: {line}");
     }
-    if let Some(file) = &task.trace {
+    if let Some(trace) = trace {
         let commands = &player.commands()[..player.commands_done()];
         let text = raft_trace::write(player.header(), commands, player.now())
             .map_err(|reason| format!("{name}: no trace is written: {reason}"))?;
-        std::fs::write(file, text).map_err(|error| format!("{}: {error}", file.display()))?;
+        trace.write(text)?;
     }
     if task.verdict {
         let (commands, now) = (player.commands_done(), player.now());

@@ -1,9 +1,12 @@
 //! Scripts that violate something, made short.
 
+use std::path::PathBuf;
+
 use indicatif::{ProgressBar, ProgressDrawTarget};
 use quorumscope_core::script::Step;
 use quorumscope_core::search::Shrinker;
 
+use crate::output::{Inputs, Kind, Output};
 use crate::source::Source;
 use crate::{Verdict, print_line};
 
@@ -13,13 +16,15 @@ pub(crate) struct Shrink {
     file: String,
     /// Write the short script to this file, instead of the standard output.
     #[arg(short, long, value_name = "OUT")]
-    output: Option<String>,
+    output: Option<PathBuf>,
 }
 
 /// How many events happen between two looks at the progress.
 const EVENTS: u32 = 10_000;
 
 pub(crate) fn shrink(task: &Shrink) -> Result<Verdict, String> {
+    let inputs = Inputs::new([&task.file]);
+    let output = Output::claim_option(task.output.as_deref(), Kind::ShortScript, &inputs)?;
     let source = Source::read(&task.file)?;
     let script = source.script()?;
     let expects = |step: &Step| matches!(step, Step::ExpectViolated(_));
@@ -37,8 +42,8 @@ pub(crate) fn shrink(task: &Shrink) -> Result<Verdict, String> {
     let property = shrinker.property();
     eprintln!("{left} of {lines} lines still violate {property} ({tries} runs tried)");
     let text = shrinker.script(is_test).to_string();
-    match &task.output {
-        Some(file) => std::fs::write(file, text).map_err(|error| format!("{file}: {error}"))?,
+    match output {
+        Some(output) => output.write(text)?,
         None => print_line(text.trim_end()),
     }
     Ok(Verdict::Held)

@@ -1,7 +1,6 @@
 //! The command `sweep`: a script and the words of a sweep in, a row of CSV for each run out.
 
 use std::collections::BTreeMap;
-use std::fs::File;
 use std::io::{self, Write};
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -10,7 +9,8 @@ use std::sync::mpsc;
 use indicatif::{ProgressBar, ProgressStyle};
 use quorumscope_core::experiments::{Outcome, Sample, Sweep};
 
-use crate::source::{Source, check_output};
+use crate::output::{Inputs, Kind, Output};
+use crate::source::Source;
 use crate::{Verdict, print_line};
 
 #[derive(clap::Args, Debug)]
@@ -42,11 +42,12 @@ pub(crate) fn sweep(args: &Args) -> Result<Verdict, String> {
         print_line(sweep.script(run).to_string().trim_end());
         return Ok(Verdict::Held);
     }
-    check_output(&args.file, args.output.as_deref(), "CSV")?;
-    let samples = match &args.output {
-        Some(path) => File::create(path)
+    let inputs = Inputs::new([&args.file]);
+    let samples = match Output::claim_option(args.output.as_deref(), Kind::Sweep, &inputs)? {
+        Some(output) => output
+            .open()
             .and_then(|file| run(&sweep, file))
-            .map_err(|error| format!("{}: {error}", path.display()))?,
+            .map_err(|error| output.failure(&error))?,
         None => match run(&sweep, io::stdout()) {
             // The reader of the pipe has seen enough.
             Err(error) if error.kind() == io::ErrorKind::BrokenPipe => return Ok(Verdict::Held),

@@ -78,9 +78,6 @@ pub(crate) enum ResultError {
     /// The file cannot be read as text.
     #[error(transparent)]
     Read(#[from] ReadError),
-    /// The file cannot be written.
-    #[error(transparent)]
-    File(#[from] std::io::Error),
     /// The file holds something else.
     #[error("this is not a result of `quorumscope fuzz`: {0}")]
     Json(#[from] serde_json::Error),
@@ -172,14 +169,6 @@ impl Report {
                 "warning: some seeds were run by another release, where the same seed may be another run"
             );
         }
-    }
-
-    /// Writes it to a file, which holds the whole result before or after, whenever the machine stops.
-    pub(crate) fn write(&self, file: &Path) -> Result<(), ResultError> {
-        let mut beside = file.as_os_str().to_owned();
-        beside.push(".part");
-        std::fs::write(&beside, self.to_json())?;
-        Ok(std::fs::rename(&beside, file)?)
     }
 
     /// The small system that the servers ran, if they ran one.

@@ -65,7 +65,7 @@ impl Decoded {
         Self::from_bytes(&bytes)
     }
 
-    fn from_bytes(bytes: &[u8]) -> Result<Self, ReadError> {
+    pub(crate) fn from_bytes(bytes: &[u8]) -> Result<Self, ReadError> {
         let mut signatures = SIGNATURES.into_iter();
         if let Some((_, format)) = signatures.find(|(start, _)| bytes.starts_with(start)) {
             return Err(ReadError::NotText(format));

@@ -2,7 +2,6 @@
 
 mod decode;
 pub(crate) mod locate;
-mod overwrite;
 
 use std::fmt::Display;
 use std::path::Path;
@@ -13,7 +12,6 @@ use quorumscope_core::script::{self, Errors, Script, Step};
 
 pub(crate) use decode::{Decoded, MAX_FILE_BYTES, ReadError};
 pub(crate) use locate::read;
-pub(crate) use overwrite::{check_output, is_same_file};
 
 /// A script that was read, with the name under which errors speak of it.
 pub(crate) struct Source {

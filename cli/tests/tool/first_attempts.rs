@@ -244,34 +244,6 @@ fn the_examples_of_the_help_work_outside_a_checkout() {
 }
 
 #[test]
-fn no_trace_record_or_picture_replaces_a_script() {
-    const SCRIPT: &str = "until leader\n";
-    let folder = empty_folder("overwrite");
-    let files = ["one.scope", "page.qmd", "other"].map(|name| folder.join(name));
-    let lines = [
-        "run other --trace ./other",
-        "check other --save other",
-        "check --save one.scope other",
-        "check --save page.qmd other",
-        #[cfg(feature = "picture")]
-        "picture other -o other",
-    ];
-    for file in &files {
-        fs::write(file, SCRIPT).unwrap();
-    }
-    for line in lines {
-        let ran = output(command(line).current_dir(&folder), "");
-        assert!(
-            ran.code == 2 && ran.err.contains("Choose another file"),
-            "{line}: {ran:?}"
-        );
-        for file in &files {
-            assert_eq!(fs::read_to_string(file).unwrap(), SCRIPT, "{line}");
-        }
-    }
-}
-
-#[test]
 fn a_page_after_open_and_a_space_gets_the_right_spelling() {
     let error = refusal("course --open laboratory", "");
     assert!(error.contains("write --open=laboratory"), "{error}");

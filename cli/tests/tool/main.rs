@@ -11,6 +11,8 @@ mod lecturers;
 mod notes;
 #[cfg(unix)]
 mod open_files;
+#[cfg(unix)]
+mod outputs;
 mod own_course;
 mod pages;
 mod path;

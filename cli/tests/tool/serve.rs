@@ -67,7 +67,9 @@ fn a_killed_run_leaves_a_recording_and_json_keeps_the_console_to_its_answers() {
 
     let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR"));
     std::fs::write(folder.join("talks.scope"), "set tick 1s\nsay \"Hello\"").unwrap();
-    std::fs::write(folder.join("killed.scope"), "older and longer\n".repeat(99)).unwrap();
+    let older = "quorumscope 1\nprotocol zab\nservers 3\nseed 1\nbehaviour 15\n".to_owned();
+    let older = older + &"older and longer\n".repeat(99);
+    std::fs::write(folder.join("killed.scope"), older).unwrap();
     let line = "serve talks.scope --port 0 --json --console --program B --set tick=200ms --save killed.scope";
     let mut serve = tool(line);
     let serve = serve.stdin(Stdio::piped()).stdout(Stdio::piped());
@@ -154,14 +156,6 @@ fn a_recording_that_is_served_again_is_not_overwritten() {
     assert_eq!(std::fs::read_to_string(&path).unwrap(), recording);
     assert_eq!(output.status.code(), Some(2));
     assert!(String::from_utf8_lossy(&output.stderr).contains("Choose another file"));
-
-    std::fs::write(&path, "crash S1").unwrap();
-    assert!(served("same.scope --save same.scope", "").status.success());
-    assert!(
-        std::fs::read_to_string(&path)
-            .unwrap()
-            .contains(" crash S1\nend ")
-    );
 }
 
 #[test]

@@ -13,6 +13,7 @@ use quorumscope_site::{self as site, Contents, Files, Picture, Wanted};
 use super::check;
 use crate::built_page::{self, Page};
 use crate::check::check_folder;
+use crate::output::{Inputs, write_site};
 use crate::{Verdict, print_line};
 use preview::Preview;
 
@@ -44,6 +45,10 @@ pub(crate) fn course(task: &Course) -> Result<Verdict, String> {
         ));
     }
     let mut page = built_page::load(task.page.as_deref())?.ok_or(built_page::MISSING)?;
+    let page_folder = task.page.iter();
+    let mut inputs: Vec<_> = page_folder
+        .flat_map(|folder| page.keys().map(|path| folder.join(path)))
+        .collect();
     if task.folder.is_some() {
         // The manual helps the lecturer during the preview, and is no part of the students' site.
         let is_help = |path: &str| task.output.is_none() && path.starts_with("manual/");
@@ -69,7 +74,10 @@ pub(crate) fn course(task: &Course) -> Result<Verdict, String> {
     let files = built_page::files(&page)
         .chain(own_files.into_iter().flatten())
         .collect();
-    site::write(&files, output).map_err(|error| format!("{error:#}"))?;
+    if let Some(contents) = &contents {
+        inputs.extend(published::sources(contents, &files));
+    }
+    write_site(&files, output, &Inputs::new(inputs))?;
     if let Some(contents) = &contents {
         published::list(contents, &files);
         published::warn_of_old_pages(contents, &files, output);

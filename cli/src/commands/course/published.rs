@@ -1,7 +1,7 @@
 //! Lists what a written site makes public, so that its author can look before uploading it.
 
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use quorumscope_site::{Contents, Files};
 
@@ -19,11 +19,8 @@ pub(super) fn list(contents: &Contents, files: &Files) {
         rows.extend(source.pages().map(|page| (page, origin.clone())));
     }
     let pages: BTreeSet<_> = rows.iter().map(|(page, _)| page.clone()).collect();
-    for path in files.keys().filter(|path| !pages.contains(*path)) {
-        let file = contents.folder.join(path);
-        if std::fs::read(&file).is_ok_and(|bytes| bytes == files[path]) {
-            rows.push((path.clone(), file.display().to_string()));
-        }
+    for (path, file) in copies(contents, files).filter(|(path, _)| !pages.contains(*path)) {
+        rows.push((path.clone(), file.display().to_string()));
     }
     let widths = rows.iter().map(|(address, _)| address.chars().count());
     let width = widths.max().unwrap_or(0);
@@ -31,6 +28,28 @@ pub(super) fn list(contents: &Contents, files: &Files) {
     for (address, origin) in rows {
         print_line(&format!("  {address:<width$}  {origin}"));
     }
+}
+
+/// The files that a site is made from.
+pub(super) fn sources(contents: &Contents, files: &Files) -> Vec<PathBuf> {
+    let chapters = contents.introduction.iter().chain(&contents.chapters);
+    let own = chapters.filter(|source| !source.is_built_in);
+    let copied = copies(contents, files).map(|(_, file)| file);
+    own.map(|source| source.file.clone())
+        .chain(copied)
+        .collect()
+}
+
+/// The site's files that are copied from the course's folder, each with its original.
+fn copies<'a>(
+    contents: &Contents,
+    files: &'a Files,
+) -> impl Iterator<Item = (&'a String, PathBuf)> {
+    files.iter().filter_map(|(path, bytes)| {
+        let file = contents.folder.join(path);
+        let is_copy = std::fs::read(&file).is_ok_and(|original| original == *bytes);
+        is_copy.then_some((path, file))
+    })
 }
 
 /// A build deletes nothing, so a chapter that has become private may still have its page in `output`.

@@ -1,7 +1,6 @@
 //! Writes pictures as SVG, PNG or PDF. The last two use the font inside the program, so they look the same everywhere.
 
 use std::collections::BTreeSet;
-use std::fs;
 use std::path::Path;
 
 use krilla::Document;
@@ -11,13 +10,14 @@ use krilla_svg::{SurfaceExt, SvgSettings};
 use resvg::tiny_skia::{Pixmap, Transform};
 use resvg::usvg::{Group, Node, Options, Tree, WriteOptions};
 
+use crate::output::{Inputs, Kind, Output};
 use crate::print_line;
 
 /// The pixels of a PNG for each pixel of the picture. A figure then fills a slide of 1920 pixels.
 const SCALE: f32 = 3.0;
 
 /// Writes the pictures in the format of the file's ending. Several become the pages of a PDF, or files numbered from 0.
-pub(super) fn write(svgs: &[String], file: &Path) -> Result<(), String> {
+pub(super) fn write(svgs: &[String], file: &Path, inputs: &Inputs) -> Result<(), String> {
     let ending = file.extension().unwrap_or_default().to_string_lossy();
     let contents = match &*ending.to_lowercase() {
         "pdf" => vec![pdf(&trees(svgs)?)?],
@@ -32,7 +32,8 @@ pub(super) fn write(svgs: &[String], file: &Path) -> Result<(), String> {
             svgs.iter().map(|svg| svg.clone().into_bytes()).collect()
         }
     };
-    for (number, bytes) in contents.iter().enumerate() {
+    let mut outputs = Vec::new();
+    for number in 0..contents.len() {
         let mut path = file.to_owned();
         if contents.len() > 1 {
             path.set_file_name(format!(
@@ -41,9 +42,12 @@ pub(super) fn write(svgs: &[String], file: &Path) -> Result<(), String> {
             ));
             path.add_extension(&*ending);
         }
-        fs::write(&path, bytes).map_err(|error| format!("{}: {error}", path.display()))?;
+        outputs.push(Output::claim(&path, Kind::Picture, inputs)?);
+    }
+    for (output, bytes) in outputs.iter().zip(&contents) {
+        output.write(bytes)?;
         if contents.len() > 1 {
-            print_line(&path.display().to_string());
+            print_line(&output.path().display().to_string());
         }
     }
     Ok(())

@@ -66,8 +66,7 @@ pub(crate) fn picture(task: &Picture) -> Verdict {
             crate::print_line(svgs[0].trim_end());
             return Ok(());
         };
-        crate::source::check_output(&task.file, Some(file), "picture")
-            .and_then(|()| export::write(&svgs, file))
+        export::write(&svgs, file, &crate::output::Inputs::new([&task.file]))
             .map_err(|error| (Verdict::Unusable, error))
     });
     match written {

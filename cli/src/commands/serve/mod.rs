@@ -5,10 +5,10 @@
 
 mod control;
 
-use std::fs::{self, OpenOptions};
+use std::fs;
 use std::io::{self, stdin};
 use std::net::{IpAddr, Ipv4Addr};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::thread;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
@@ -20,6 +20,7 @@ use quorumscope_gateway::{Gateway, Handle, Notice, Options, Plan, PlanError};
 use serde_json::{Map, json};
 
 use super::values::{client, servers};
+use crate::output::{Inputs, Kind, Output};
 use crate::{Verdict, built_page, print_error, print_line, source};
 
 #[derive(clap::Args, Debug)]
@@ -97,13 +98,8 @@ pub(crate) fn serve(task: &Serve) -> Result<Verdict, String> {
         }
         None => ("", String::new()),
     };
-    let replaces_input = (task.file.as_deref().zip(task.save.as_deref()))
-        .is_some_and(|(input, output)| source::is_same_file(input, output));
-    if replaces_input && task.again {
-        return Err(format!(
-            "{name}: --save would overwrite the recording that --again reads. Choose another file for --save"
-        ));
-    }
+    let inputs = Inputs::new(&task.file);
+    let save = Output::claim_option(task.save.as_deref(), Kind::Recording, &inputs)?;
     let mut options = Options::default();
     options.servers = task.servers;
     (options.protocol, options.fast) = (task.protocol, task.fast);
@@ -112,9 +108,9 @@ pub(crate) fn serve(task: &Serve) -> Result<Verdict, String> {
     let plan = Plan::read_with(&text, &options).map_err(|error| place(name, &error))?;
     let gateway = Gateway::start(plan, task.bind, task.port).map_err(|error| error.to_string())?;
     let web = control::start(&task.control, &gateway, task.port == 0)?;
-    if let Some(path) = &task.save {
-        start_saving(path, &gateway.handle(), replaces_input)
-            .map_err(|error| cannot_save(path, &error))?;
+    if let Some(save) = &save {
+        start_saving(save, &gateway.handle())
+            .map_err(|error| cannot_save(&save.failure(&error)))?;
     }
     (gateway.stop_on_signals()).map_err(|error| error.to_string())?;
     greet(task, &gateway, &web);
@@ -134,11 +130,13 @@ pub(crate) fn serve(task: &Serve) -> Result<Verdict, String> {
         _ => {}
     });
     let outcome = outcome.map_err(|error| error.to_string())?;
-    if let Some(path) = &task.save {
+    if let Some(save) = &save {
+        let path = save.path();
         // Another process may have deleted or replaced the file during the run.
         let is_intact = || fs::read(path).is_ok_and(|saved| saved == outcome.recording.as_bytes());
         if !(outcome.is_saved && is_intact()) {
-            fs::write(path, &outcome.recording).map_err(|error| cannot_save(path, &error))?;
+            save.write(&outcome.recording)
+                .map_err(|error| cannot_save(&error))?;
         }
         task.tell(&format!("Saved the recording to {}", path.display()));
     }
@@ -209,10 +207,10 @@ fn greet(task: &Serve, gateway: &Gateway, web: &control::Addresses) {
 }
 
 /// A path that cannot be written must not show only after an hour's work. A pipe or a device cannot be rewritten, so it
-/// gets the recording when the run stops. So does the served script's own file, which must survive a kill.
-fn start_saving(path: &Path, handle: &Handle, replaces_input: bool) -> io::Result<()> {
-    let file = (OpenOptions::new().write(true).create(true).truncate(false)).open(path)?;
-    if file.metadata()?.is_file() && !replaces_input {
+/// gets the recording when the run stops.
+fn start_saving(save: &Output, handle: &Handle) -> io::Result<()> {
+    let file = save.open()?;
+    if !save.is_stream() {
         handle.save_to(file)?;
     }
     Ok(())
@@ -230,8 +228,8 @@ fn console(handle: &Handle) {
     handle.stop();
 }
 
-fn cannot_save(path: &Path, error: &io::Error) -> String {
-    format!("cannot save the recording to {}: {error}", path.display())
+fn cannot_save(failure: &str) -> String {
+    format!("cannot save the recording to {failure}")
 }
 
 fn place(name: &str, error: &PlanError) -> String {
