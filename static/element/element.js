@@ -8,7 +8,7 @@ import { fetchText } from "./decode.js";
 import { Director } from "./direction.js";
 import { aliasEvents } from "./events.js";
 import { here, text } from "./files.js";
-import { submitForms } from "./forms.js";
+import { guardLineBreaks, submitForms } from "./forms.js";
 import { panic } from "./guard.js";
 import { containKeys } from "./keys.js";
 import { pageAwaitsReady } from "./listeners.js";
@@ -106,6 +106,7 @@ export class QuorumScope extends HTMLElement {
     waitForHands(shadow);
     containKeys(shadow);
     submitForms(shadow, ".scope form");
+    guardLineBreaks(shadow);
     aliasEvents(this);
     this.#scope.addEventListener("scenario", (event) => this.#isPage && showScenario(event.detail[0], event.detail[1]));
     // Some browsers forget where the page was scrolled to.

@@ -287,7 +287,7 @@ fn current(branch: &BranchView, on: &Callback<Action>) -> Html {
     let onchange = on.reform(|event: Event| {
         Action::Rename(event.target_unchecked_into::<HtmlInputElement>().value())
     });
-    html! { <li key={branch.id}><label>{ "This one: " }<input type="text" maxlength="80" value={branch.name.clone()} {onchange} /></label></li> }
+    html! { <li key={branch.id}><label>{ "This one: " }<input type="text" value={branch.name.clone()} {onchange} /></label></li> }
 }
 
 fn other(branch: &BranchView, on: &Callback<Action>) -> Html {

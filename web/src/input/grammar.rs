@@ -117,14 +117,30 @@ fn read_as_it_stands(line: &str, own: ClientId, names: &Names) -> Result<ClientL
     }
 }
 
-/// Today's spelling of a line of ZooKeeper 3.4's shell, for which most tutorials were written.
+/// The language's spelling of a line of zkCli that scripts refuse. Most tutorials were written for ZooKeeper 3.4's shell.
 fn modernized(line: &str, names: &Names) -> Option<String> {
-    let (verb, rest) = line.split_once(' ').unwrap_or((line, ""));
+    let (verb, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
     match verb {
         "quit" if rest.is_empty() => Some("close".to_owned()),
         _ if !has_znodes(names) => None,
         "rmr" => Some(format!("deleteall {rest}")),
         "ls2" => Some(format!("ls -s {rest}")),
+        // `-c` changes only how the answer is printed.
+        "config"
+            if rest
+                .split_whitespace()
+                .all(|word| word.starts_with('-') && word.len() > 1) =>
+        {
+            let others = options(rest).into_iter().filter(|option| option != "-c");
+            Some(others.fold("config".to_owned(), |line, option| line + " " + &option))
+        }
+        // The simulated client always deletes in batches of zkCli's default size.
+        "deleteall" => match rest.split_whitespace().collect::<Vec<_>>()[..] {
+            [path, "-b", size] | ["-b", size, path] if size.parse::<i32>().is_ok() => {
+                Some(format!("deleteall {path}"))
+            }
+            _ => None,
+        },
         "set" | "setAcl" | "delete" => {
             let (arguments, version) = rest.rsplit_once(' ')?;
             let version: i32 = version.parse().ok()?;

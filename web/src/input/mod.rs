@@ -4,6 +4,7 @@ pub mod completion;
 pub mod face;
 pub(crate) mod grammar;
 pub mod intent;
+pub(crate) mod lines;
 pub mod settings;
 
 use quorumscope_core::view::{ServerView, View};

@@ -7,9 +7,10 @@ use web_sys::{Element, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 use super::parts::typed;
+use crate::input::lines;
 use crate::pictures::ring::term_class;
 use crate::state::action::Action;
-use crate::state::given::{Cell, StartingState, TypedLogs, kept_of, term_of};
+use crate::state::given::{Cell, StartingState, TypedLogs, term_of};
 use crate::widgets::words::free_text;
 
 /// Properties of [`EditableLogs`].
@@ -70,6 +71,8 @@ struct Grid {
     /// The cell that gets the focus after the next drawing.
     wanted: std::rc::Rc<std::cell::RefCell<Option<Cell>>>,
     faulty: Option<Cell>,
+    /// Why the last text was not pasted, until the next edit.
+    refusal: UseStateHandle<Option<String>>,
 }
 
 #[function_component]
@@ -93,11 +96,14 @@ fn Editor(props: &EditorProps) -> Html {
     let script = use_memo((*state).clone(), StartingState::script);
     let objection = script.as_ref().as_ref().err();
     let faulty = objection.and_then(|it| it.cell);
+    let refusal = use_state_eq(|| None::<String>);
+    let complaint = refusal.as_ref().or(objection.map(|it| &it.reason));
     let grid = Grid {
         state: state.clone(),
         typed,
         wanted,
         faulty,
+        refusal: refusal.clone(),
     };
     let onsubmit = {
         let (on, script) = (props.on.clone(), script.clone());
@@ -133,9 +139,9 @@ fn Editor(props: &EditorProps) -> Html {
                 </table>
             </div>
             <div class="done">
-                <p id="given-verdict" role="status" class={objection.map_or("hint", |_| "refusal")}>
-                    { match objection {
-                        Some(objection) => free_text(&sentence(&objection.reason)),
+                <p id="given-verdict" role="status" class={complaint.map_or("hint", |_| "refusal")}>
+                    { match complaint {
+                        Some(reason) => free_text(&sentence(reason)),
                         None => format!("Type the {unit} of each entry, with a value if you like: 2:x=3. Space moves on, and Backspace removes an entry.").into(),
                     } }
                 </p>
@@ -167,7 +173,20 @@ impl Grid {
         if let Some(typed) = self.typed.as_ref().filter(|_| state != *self.state) {
             typed.replace(Some(state.clone()));
         }
+        self.refusal.set(None);
         self.state.set(state);
+    }
+
+    /// Enters a typed or pasted text, and returns what its first cell then holds.
+    fn enter(&self, cell @ (row, column): Cell, text: &str) -> String {
+        let mut entered = (*self.state).clone();
+        let end = entered.enter(cell, text);
+        let held = entered.rows[row].get(column).cloned().unwrap_or_default();
+        match end {
+            Ok(end) => self.edit((end != cell).then_some(end), |state| *state = entered),
+            Err(reason) => self.refusal.set(Some(reason)),
+        }
+        held
     }
 
     /// The last cell of a row. It is empty and appends an entry, unless the log is full.
@@ -215,20 +234,19 @@ impl Grid {
             }
         };
         let is_entry = column >= fields.len();
-        let is_vote = fields.get(column) == Some(&"vote");
         let oninput = {
             let grid = self.clone();
             move |event: InputEvent| {
-                let mut text = kept_of(&typed(&event), is_entry);
-                if is_vote && !text.is_empty() {
-                    text.insert(0, 'S');
-                }
-                // Yew leaves a refused character in the field, because the value that it knows has not changed.
-                event
-                    .target_unchecked_into::<HtmlInputElement>()
-                    .set_value(&text);
-                if !text.is_empty() || column < grid.state.rows[row].len() {
-                    grid.edit(None, |state| state.set(cell, text));
+                // If the cell's text has not changed, Yew would leave the typed text in the field.
+                (event.target_unchecked_into::<HtmlInputElement>())
+                    .set_value(&grid.enter(cell, &typed(&event)));
+            }
+        };
+        let onpaste = {
+            let grid = self.clone();
+            move |event: Event| {
+                if let Some(text) = lines::take_pasted(&event) {
+                    grid.enter(cell, &text);
                 }
             }
         };
@@ -239,13 +257,13 @@ impl Grid {
         let onfocus =
             |event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
         let is_faulty = self.faulty == Some(cell);
-        let size = (is_entry && value.len() > 3).then(|| value.len().to_string());
+        let size = (value.len() > 3).then(|| value.len().to_string());
         html! {
-            <input type="text" inputmode={(!is_entry).then_some("numeric")} maxlength={(!is_entry).then_some("4")}
+            <input type="text" inputmode={(!is_entry).then_some("numeric")}
                 {size} autocapitalize="off" spellcheck="false"
                 autocomplete="off" {class} {value} {placeholder}
                 aria-label={label} aria-invalid={is_faulty.then_some("true")} aria-describedby={is_faulty.then_some("given-verdict")}
-                data-cell={format!("{row}:{column}")} {oninput} {onkeydown} {onfocus} />
+                data-cell={format!("{row}:{column}")} {oninput} {onpaste} {onkeydown} {onfocus} />
         }
     }
 

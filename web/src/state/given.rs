@@ -4,12 +4,13 @@ use std::cell::RefCell;
 
 use quorumscope_core::history::Player;
 use quorumscope_core::ids::Zxid;
-use quorumscope_core::script::{self, Assignment, Header, Setting};
+use quorumscope_core::script::{self, Assignment, Header, Setting, is_invisible};
 use quorumscope_core::sim::Given;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::view::{Scope, ServerView};
 
 use crate::fixed::Fixed;
+use crate::input::lines;
 
 /// A given state as it stands in the cells of the grid. An empty cell is left out of its `given` line.
 #[derive(Clone, PartialEq, Debug)]
@@ -88,13 +89,47 @@ impl StartingState {
         self
     }
 
-    /// Puts a text into a cell. The cell after the last entry appends an entry.
-    pub(crate) fn set(&mut self, (row, column): Cell, text: String) {
-        let row = &mut self.rows[row];
-        match row.get_mut(column) {
-            Some(cell) => *cell = text,
-            None => row.push(text),
+    /// Puts a typed or pasted text into the cells from `start` on, with a row for each line. Returns the cell in which the
+    /// text ends. If the text does not fit, nothing changes.
+    pub(crate) fn enter(&mut self, start: Cell, text: &str) -> Result<Cell, String> {
+        let table: Vec<_> = lines::split(text).map(cells_of).collect();
+        let (servers, fields) = (self.rows.len(), self.fields.len());
+        let filled = |cells: &[String]| {
+            cells
+                .iter()
+                .rposition(|cell| !cell.is_empty())
+                .map_or(1, |last| last + 1)
+        };
+        let (last_row, most) = (start.0 + table.len(), Given::MAX_ENTRIES);
+        if last_row > servers {
+            return Err(format!(
+                "nothing was pasted, because the lines reach S{last_row}, and the last server is S{servers}"
+            ));
+        } else if table
+            .iter()
+            .any(|cells| start.1 + filled(cells) > fields + most)
+        {
+            return Err(format!(
+                "nothing was pasted, because a log can have at most {most} entries here"
+            ));
         }
+        let mut end = start;
+        for (row, cells) in (start.0..).zip(&table) {
+            let own = &mut self.rows[row];
+            for (column, cell) in (start.1..).zip(&cells[..filled(cells)]) {
+                let cell = match self.fields.get(column) {
+                    Some(&"vote") => vote_cell(cell),
+                    _ => cell.clone(),
+                };
+                if !cell.is_empty() || column < own.len() {
+                    own.resize(own.len().max(column + 1), String::new());
+                    own[column] = cell;
+                }
+            }
+            let last = (start.1 + cells.len() - 1).min(start.1 + filled(cells));
+            end = (row, last.min(own.len()).min(fields + most - 1));
+        }
+        Ok(end)
     }
 
     /// Appends an entry with the term of the one before it. If another log has that entry, its value comes along.
@@ -131,6 +166,12 @@ impl StartingState {
             let number = text.lines().count() + 1;
             let mut line = format!("given S{}", row + 1);
             for (column, cell) in cells[..=last].iter().enumerate() {
+                if let Some(reason) = misspelling(cell, self.fields.get(column).copied()) {
+                    return Err(Objection {
+                        cell: Some((row, column)),
+                        reason,
+                    });
+                }
                 match self.fields.get(column) {
                     Some(_) if cell.is_empty() => continue,
                     Some(field) => line.extend([" ", field]),
@@ -190,22 +231,55 @@ pub(crate) fn term_of(cell: &str) -> &str {
     cell.split_once(':').map_or(cell, |(term, _)| term)
 }
 
-/// What a cell keeps of a typed text: a number, and in an entry a write after a colon. No character that is kept can end
-/// the entry in its `given` line.
-pub(crate) fn kept_of(typed: &str, is_entry: bool) -> String {
-    let mut text: String = term_of(typed)
-        .chars()
-        .filter(char::is_ascii_digit)
-        .collect();
-    if let Some((_, write)) = typed.split_once(':').filter(|_| is_entry) {
-        text.push(':');
-        text.extend(
-            write
-                .chars()
-                .filter(|sign| sign.is_ascii_alphanumeric() || "=-_.".contains(*sign)),
-        );
+/// The cells of one line. Spaces and brackets only separate, but nothing between two commas or tabs is an empty cell.
+fn cells_of(line: &str) -> Vec<String> {
+    let plain = line.chars().filter_map(|sign| match sign {
+        '\t' | ';' => Some(','),
+        '\u{2010}'..='\u{2015}' | '−' => Some('-'),
+        _ if is_invisible(sign) => None,
+        _ if sign.is_whitespace() || "[]".contains(sign) => Some(' '),
+        _ => Some(sign),
+    });
+    // The running logs show a write as `x = 3`.
+    let line = plain.collect::<String>().replace(" = ", "=");
+    let mut cells = Vec::new();
+    for part in line.split(',') {
+        cells.extend(part.trim().is_empty().then(String::new));
+        cells.extend(part.split_whitespace().map(str::to_owned));
     }
-    text
+    // A phone's keyboard sends a space as text, and not as a key.
+    cells.extend(line.ends_with(' ').then(String::new));
+    cells
+}
+
+/// Spells `3` and `s3` as `S3`.
+fn vote_cell(typed: &str) -> String {
+    match typed.strip_prefix(['S', 's']).unwrap_or(typed) {
+        "" => String::new(),
+        number if number.starts_with(|first: char| first.is_ascii_digit()) => format!("S{number}"),
+        _ => typed.to_owned(),
+    }
+}
+
+/// Objects to a character that has no place in a cell, and could end the cell or its `given` line. An entry has no `field`.
+fn misspelling(cell: &str, field: Option<&str>) -> Option<String> {
+    let ((number, write), advice) = match field {
+        None => (
+            cell.split_once(':').unwrap_or((cell, "")),
+            "an entry such as 2 or 2:x=3",
+        ),
+        Some("vote") => (
+            (cell.strip_prefix('S').unwrap_or(cell), ""),
+            "a server such as S2, or nothing",
+        ),
+        Some(_) => ((cell, ""), "a number, or nothing"),
+    };
+    let is_plain = |sign: &char| sign.is_ascii_alphanumeric() || "=-_.".contains(*sign);
+    let sign = (number.chars().find(|sign| !sign.is_ascii_digit()))
+        .or_else(|| write.chars().find(|sign| !is_plain(sign)))?;
+    Some(format!(
+        "the marked cell cannot hold “{sign}”. Type {advice}"
+    ))
 }
 
 #[cfg(test)]
@@ -238,7 +312,7 @@ mod tests {
     fn an_objection_names_the_cell_that_shows_it() {
         let edited = |cell, text: &str| {
             let mut state = state("servers 3\ngiven S1 S3 log 1 1 2");
-            state.set(cell, text.to_owned());
+            state.enter(cell, text).unwrap();
             state.script().err().map(|objection| objection.cell)
         };
         assert_eq!(edited((2, 4), "2"), Some(Some((2, 4))));
@@ -263,8 +337,65 @@ mod tests {
         let mut state = state("servers 3\ngiven S1 log 1:x=3");
         state.append(1);
         state.append(1);
-        state.set((1, 5), kept_of("a1: y = 5,#", true));
+        state.enter((1, 5), "1:y=5").unwrap();
         assert!(state.script().unwrap().ends_with("S2 log 1:x=3 1 1:y=5\n"));
-        assert_eq!(kept_of("2:y=5", false), "2");
+    }
+
+    /// The `given` lines after a text is entered into a cell of S1, or the cell that is marked as wrong.
+    fn entered(column: usize, text: &str) -> Result<String, Option<Cell>> {
+        let mut state = state("servers 3");
+        state.enter((0, column), text).unwrap();
+        let script = state.script().map_err(|objection| objection.cell)?;
+        Ok(script[script.find("given").unwrap()..]
+            .trim_end()
+            .replace("\ngiven", ";"))
+    }
+
+    #[test]
+    fn a_pasted_text_is_spread_over_cells_and_rows() {
+        for (column, text, lines) in [
+            (3, "1 1 2", "log 1 1 2"),
+            (3, " [1, 1,2]\r\n", "log 1 1 2"),
+            (3, "\u{feff}1\u{a0}1;2\u{200b}\t\t", "log 1 1 2"),
+            (3, "1:x=3 2", "log 1:x=3 2"),
+            (3, "1:x = 3\t2", "log 1:x=3 2"),
+            (3, "1:x=−3", "log 1:x=-3"),
+            (0, "4\t\t\t1\t2", "term 4 log 1 2"),
+            (0, "4 s1", "term 4 vote S1"),
+            (3, "1 2\r\n\r\n1", "log 1 2; S3 log 1"),
+            (3, "1\r1\u{2028}1", "log 1; S2 log 1; S3 log 1"),
+        ] {
+            let lines = format!("given S1 {lines}");
+            assert_eq!(entered(column, text), Ok(lines), "{text:?}");
+        }
+    }
+
+    #[test]
+    fn a_cell_that_cannot_be_read_whole_is_marked() {
+        for (column, text, marked) in [
+            (3, "1 1.5", 4),
+            (3, "1 -2", 4),
+            (3, "1,,2", 4),
+            (3, "1:x=é3", 3),
+            (3, "1 #2", 4),
+            (3, "1 term 3", 4),
+            (3, "S1: 1 2", 3),
+            (3, "1|2", 3),
+            (0, "123456789", 0),
+            (0, "2:y=5", 0),
+            (1, "S1x2", 1),
+        ] {
+            assert_eq!(entered(column, text), Err(Some((0, marked))), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_text_that_does_not_fit_changes_nothing() {
+        let (mut edited, full) = (state("servers 3"), "1 ".repeat(Given::MAX_ENTRIES));
+        assert!(edited.enter((1, 3), "1\n1\n1").is_err());
+        assert!(edited.enter((0, 3), &format!("1\n{full}1")).is_err());
+        assert_eq!(edited, state("servers 3"));
+        assert_eq!(edited.enter((0, 3), &full), Ok((0, Given::MAX_ENTRIES + 2)));
+        assert_eq!(edited.enter((1, 3), "1 "), Ok((1, 4)));
     }
 }

@@ -4,8 +4,8 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use quorumscope_core::script::{ClientAction, Command, Operation, ProgramAction, parse_command};
 use quorumscope_core::zookeeper::{
-    AddWatchMode, CreateMode, ErrorCode, Reply, Request, Response, SessionId, Stat, WatchEvent,
-    WatchKind,
+    AclEntry, AddWatchMode, CreateMode, ErrorCode, Reply, Request, Response, SessionId, Stat,
+    WatchEvent, WatchKind,
 };
 
 /// The shell prints nothing for a plain success. Here the answer comes later than the prompt, so it needs a word.
@@ -32,6 +32,9 @@ pub(crate) fn answer(request: &Request, reply: &Reply, options: &[String]) -> St
         _ => shortened(bytes, bytes.len()),
     };
     let (text, own) = match reply {
+        Err(code) if matches!(request, Request::Sync { .. }) => {
+            return format!("Sync has failed. rc={}", code.code());
+        }
         Err(code) => return error(*code, request.path().map_or("", |path| path)),
         Ok(Response::Created { path, .. }) => return format!("Created {path}"),
         Ok(Response::Stat(own)) if with_stat || !request.is_write() => return stat(own),
@@ -39,13 +42,41 @@ pub(crate) fn answer(request: &Request, reply: &Reply, options: &[String]) -> St
             return DONE.to_owned();
         }
         Ok(Response::Synced { .. }) => return "Sync is OK".to_owned(),
+        Ok(Response::Data {
+            data: Some(data),
+            stat,
+        }) if has("-c") => (client_addresses(data.bytes()), stat),
+        Ok(Response::Data {
+            data: Some(data),
+            stat,
+        }) if matches!(request, Request::Reconfig(_)) => (
+            format!("Committed new configuration:\n{}", encoded(data.bytes())),
+            stat,
+        ),
         Ok(Response::Data { data, stat }) => (
             data.as_ref()
                 .map_or("null".to_owned(), |data| encoded(data.bytes())),
             stat,
         ),
-        Ok(response @ (Response::Children { stat, .. } | Response::Acl { stat, .. })) => {
-            (response.to_string(), stat)
+        Ok(response @ Response::Children { stat, .. }) => (response.to_string(), stat),
+        // `GetAclCommand` prints each identity in Jute's text form, which ends with a line break.
+        Ok(Response::Acl { acl, stat }) => {
+            let entries = acl.entries().iter().map(|AclEntry { perms, identity }| {
+                format!(
+                    "'{},'{}\n: {perms}",
+                    jute_text(&identity.scheme),
+                    jute_text(&identity.id)
+                )
+            });
+            (entries.collect::<Vec<_>>().join("\n"), stat)
+        }
+        // As in `WhoAmICommand`.
+        Ok(Response::Identities(identities)) => {
+            return identities
+                .iter()
+                .fold("Auth scheme: User".to_owned(), |text, identity| {
+                    format!("{text}\n{}: {}", identity.scheme, identity.id)
+                });
         }
         Ok(response) => return response.to_string(),
     };
@@ -56,6 +87,26 @@ pub(crate) fn answer(request: &Request, reply: &Reply, options: &[String]) -> St
     }
 }
 
+/// The answer to `config -c`, as in `ConfigUtils.getClientConfigStr`. A client port without a host is on 0.0.0.0.
+fn client_addresses(config: &[u8]) -> String {
+    let config = String::from_utf8_lossy(config);
+    let version = config
+        .lines()
+        .find_map(|line| line.strip_prefix("version="));
+    let ports = config.lines().filter_map(|line| line.split_once(';'));
+    let addresses: Vec<_> = ports.map(|(_, port)| format!("0.0.0.0:{port}")).collect();
+    format!("{} {}", version.unwrap_or_default(), addresses.join(","))
+}
+
+/// A text with the escapes of Jute's `ToStringOutputArchive`.
+fn jute_text(text: &str) -> String {
+    let escape = |sign| match sign {
+        '\0' | '\n' | '\r' | ',' | '}' | '%' => format!("%{:02X}", u32::from(sign)),
+        _ => String::from(sign),
+    };
+    text.chars().map(escape).collect()
+}
+
 fn shortened(data: &[u8], size: usize) -> String {
     let text = String::from_utf8_lossy(data);
     match text.char_indices().nth(DATA_SHOWN) {
@@ -64,6 +115,7 @@ fn shortened(data: &[u8], size: usize) -> String {
     }
 }
 
+/// An error as `CliWrapperException` words it.
 pub(crate) fn error(code: ErrorCode, path: &str) -> String {
     let path = AddWatchMode::unmark(path).map_or(path, |(path, _)| path);
     let words = match code {
@@ -76,10 +128,45 @@ pub(crate) fn error(code: ErrorCode, path: &str) -> String {
         ErrorCode::InvalidAcl => "Acl is not valid :",
         ErrorCode::BadArguments => "Arguments are not valid :",
         ErrorCode::NotReadOnly => "Not a read-only call:",
-        _ if path.is_empty() => return format!("KeeperErrorCode = {code}"),
-        _ => return format!("KeeperErrorCode = {code} for {path}"),
+        ErrorCode::QuotaExceeded => "Quota has exceeded :",
+        ErrorCode::ReconfigInProgress => {
+            return "Another reconfiguration is in progress -- concurrent reconfigs not supported (yet)".to_owned();
+        }
+        ErrorCode::NewConfigNoQuorum => {
+            return "No quorum of new config is connected and up-to-date with the leader of last committed config - \
+                try invoking reconfiguration after new servers are connected and synced".to_owned();
+        }
+        _ if path.is_empty() => return format!("KeeperErrorCode = {}", code_message(code)),
+        _ => return format!("KeeperErrorCode = {} for {path}", code_message(code)),
     };
     format!("{words} {path}")
+}
+
+/// `KeeperException.getCodeMessage`, for the codes that the shell has no sentence for.
+fn code_message(code: ErrorCode) -> String {
+    let words = match code {
+        ErrorCode::SystemError => "SystemError",
+        ErrorCode::RuntimeInconsistency => "RuntimeInconsistency",
+        ErrorCode::DataInconsistency => "DataInconsistency",
+        ErrorCode::ConnectionLoss => "ConnectionLoss",
+        ErrorCode::MarshallingError => "MarshallingError",
+        ErrorCode::Unimplemented => "Unimplemented",
+        ErrorCode::OperationTimeout => "OperationTimeout",
+        ErrorCode::ApiError => "APIError",
+        ErrorCode::AuthFailed => "AuthFailed",
+        ErrorCode::SessionExpired => "Session expired",
+        ErrorCode::InvalidCallback => "Invalid callback",
+        ErrorCode::SessionMoved => "Session moved",
+        ErrorCode::EphemeralOnLocalSession => "Ephemeral node on local session",
+        ErrorCode::NoWatcher => "No such watcher",
+        ErrorCode::ReconfigDisabled => "Reconfig is disabled",
+        ErrorCode::SessionClosedRequireSaslAuth => {
+            "Session closed because client failed to authenticate"
+        }
+        ErrorCode::ThrottledOp => "Op throttled due to high load",
+        _ => return format!("Unknown error {code}"),
+    };
+    words.to_owned()
 }
 
 /// Times count from the start of the run.

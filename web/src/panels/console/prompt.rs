@@ -2,7 +2,6 @@
 
 use std::cell::RefCell;
 
-use js_sys::{Function, Reflect};
 use quorumscope_core::ids::ClientId;
 use quorumscope_core::script::{Completion, complete};
 use wasm_bindgen::JsCast;
@@ -12,6 +11,7 @@ use yew::prelude::*;
 use super::sign;
 use crate::fixed::Fixed;
 use crate::input::completion::{self, Place};
+use crate::input::lines;
 use crate::state::action::Action;
 use crate::state::snapshot::Snapshot;
 
@@ -110,7 +110,6 @@ fn Prompt(props: &PromptProps) -> Html {
                 autocomplete="off"
                 autocapitalize="off"
                 spellcheck="false"
-                maxlength="4096"
                 value={draft.text.clone()}
                 oninput={typing(&draft)}
                 onpaste={paste(props)}
@@ -153,20 +152,10 @@ fn completions(text: &str, field: &NodeRef, props: &PromptProps) -> Vec<Completi
 fn paste(props: &PromptProps) -> Callback<Event> {
     let props = props.clone();
     Callback::from(move |event: Event| {
-        if let Some(text) = pasted_text(&event).filter(|text| text.trim().contains(['\n', '\r'])) {
-            event.prevent_default();
+        if let Some(text) = lines::take_pasted(&event) {
             props.run(text);
         }
     })
-}
-
-fn pasted_text(event: &Event) -> Option<String> {
-    let data = Reflect::get(event, &"clipboardData".into()).ok()?;
-    let read: Function = Reflect::get(&data, &"getData".into())
-        .ok()?
-        .dyn_into()
-        .ok()?;
-    read.call1(&data, &"text/plain".into()).ok()?.as_string()
 }
 
 /// The byte of `text` at which the cursor stands.

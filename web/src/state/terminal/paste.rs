@@ -2,27 +2,29 @@
 
 use quorumscope_core::script::is_invisible;
 
+use crate::input::lines;
+
 /// How many lines may wait at one prompt.
 pub(crate) const MAX_LINES: usize = 200;
 
 /// The commands of a text. If some lines have a prompt, the others are output or prose.
 pub(crate) fn commands(text: &str) -> Vec<String> {
-    let is_blank = |character: char| character.is_whitespace() || is_invisible(character);
     let is_comment = |line: &str| ["#", "//", "```"].iter().any(|mark| line.starts_with(mark));
-    let lines: Vec<_> = text
-        .split(['\n', '\r'])
+    let lines: Vec<_> = lines::split(text)
         .map(|line| line.trim_start_matches(is_blank).trim_end())
         .filter(|line| !line.is_empty() && !is_comment(line))
         .collect();
     // Beside zkCli's prompts, `$` marks the commands of the operating system.
-    let prompts: [fn(&str) -> Option<&str>; 2] = [after_prompt, |line| line.strip_prefix("$ ")];
+    let prompts: [fn(&str) -> Option<&str>; 2] = [after_prompt, |line| {
+        line.strip_prefix('$')?.strip_prefix(is_blank)
+    }];
     let is_used = |strip: &fn(&str) -> Option<&str>| lines.iter().any(|line| strip(line).is_some());
     let Some(strip) = prompts.into_iter().find(is_used) else {
         return lines.into_iter().map(str::to_owned).collect();
     };
     let mut commands: Vec<String> = Vec::new();
     for (place, line) in lines.iter().enumerate() {
-        let command = strip(line).unwrap_or_default().trim();
+        let command = strip(line).unwrap_or_default().trim_start_matches(is_blank);
         // zkCli prints an event behind a prompt that is waiting.
         let is_event = command.starts_with("WATCHER:") || command.starts_with("WatchedEvent ");
         if command.is_empty() || is_comment(command) || is_event {
@@ -33,10 +35,10 @@ pub(crate) fn commands(text: &str) -> Vec<String> {
             commands.push("connect".to_owned());
         }
         // Books wrap a long line before its data. The output of a write never begins with a quote.
-        let is_write = command.starts_with("create ") || command.starts_with("set ");
+        let is_write = matches!(command.split_once(is_blank), Some(("create" | "set", _)));
         let lacks_data = is_write
             && command
-                .rsplit(' ')
+                .rsplit(is_blank)
                 .next()
                 .is_some_and(|last| last.starts_with('/'));
         commands.push(match lines.get(place + 1) {
@@ -47,6 +49,10 @@ pub(crate) fn commands(text: &str) -> Vec<String> {
         });
     }
     commands
+}
+
+fn is_blank(character: char) -> bool {
+    character.is_whitespace() || is_invisible(character)
 }
 
 /// The text after a prompt of zkCli, or after one of ours, such as `A>`.

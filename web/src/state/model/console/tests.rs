@@ -56,6 +56,82 @@ fn answers_and_events_are_printed_as_the_shell_prints_them() {
     assert_eq!(printed(&mut model, "stat /a"), "Node does not exist: /a");
 }
 
+#[test]
+fn errors_acls_identities_and_the_configuration_have_the_words_of_zkcli() {
+    let model = &mut paused("zab");
+    enter(
+        model,
+        'A',
+        "connect S1\ncreate /a\ncreate /a/b x world:anyone:r,ip:10.0.0.1:cd",
+    );
+    for (line, answer) in [
+        ("getAcl /a", "'world,'anyone\n: cdrwa"),
+        ("getAcl /a/b", "'world,'anyone\n: r\n'ip,'10.0.0.1\n: cd"),
+        ("whoami", "Auth scheme: User\nip: 127.0.0.1"),
+        ("config -c", "0 0.0.0.0:2181,0.0.0.0:2181,0.0.0.0:2181"),
+        (
+            "removewatches /a",
+            "KeeperErrorCode = No such watcher for /a",
+        ),
+        ("deleteall /a -b 10", "OK"),
+        ("deleteall -b 10 /a", "Node does not exist: /a"),
+    ] {
+        assert_eq!(enter(model, 'A', line)[1..], [answer], "{line}");
+    }
+    assert!(enter(model, 'A', "config -w -cs")[1].contains(":2181\ncZxid"));
+    for (line, answer) in [
+        ("get /a", "KeeperErrorCode = ConnectionLoss for /a"),
+        ("sync /a", "Sync has failed. rc=-4"),
+    ] {
+        let model = &mut paused("zab");
+        enter(model, 'A', "connect");
+        model.type_at(Some(id('A')), line);
+        for server in 1..=3 {
+            model.run(&format!("crash S{server}")).unwrap();
+        }
+        model.simulate(Duration::from_secs(2), 1.0, || 0.0);
+        let screen = screen(model, 'A');
+        assert!(screen.iter().any(|text| text == answer), "{screen:?}");
+    }
+}
+
+#[test]
+fn only_the_codes_that_zookeeper_has_no_words_for_are_unknown_errors() {
+    use quorumscope_core::zookeeper::ErrorCode;
+
+    let is_unknown =
+        |code: &&ErrorCode| crate::state::zkcli::error(**code, "/a").contains(code.name());
+    let unknown: Vec<_> = ErrorCode::ALL.iter().filter(is_unknown).copied().collect();
+    assert_eq!(
+        unknown,
+        [ErrorCode::UnknownSession, ErrorCode::RequestTimeout]
+    );
+}
+
+#[test]
+fn a_pasted_text_is_read_whole_or_refused() {
+    let model = &mut paused("zab");
+    enter(model, 'A', "connect");
+    assert_eq!(
+        enter(
+            model,
+            'A',
+            "$\u{a0}create /a 1\u{2028}$\tcreate\u{a0}/b\u{b}\"2\""
+        ),
+        [
+            "> create /a 1",
+            "Created /a",
+            "> create\u{a0}/b \"2\"",
+            "Created /b"
+        ]
+    );
+    enter(model, 'A', &format!("create /c {}", "x".repeat(5_000)));
+    assert!(enter(model, 'A', "stat /c")[1].contains("dataLength = 5000\n"));
+    let too_long = "x".repeat(script::limits::MAX_DATA + 1);
+    let refusal = enter(model, 'A', &format!("set /c {too_long}")).remove(1);
+    assert!(refusal.contains("at most"), "{refusal}");
+}
+
 const CONNECTED: &str = "WatchedEvent state:SyncConnected type:None path:null";
 const CHANGED: &str = "WatchedEvent state:SyncConnected type:NodeDataChanged path:/a";
 
