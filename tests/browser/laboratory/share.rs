@@ -235,8 +235,42 @@ fn each_picture_on_the_screen_can_be_saved() {
     for (name, text) in [("Cluster", "leader"), ("Logs", "no-op")] {
         page.click(&format!("[data-picture={name}]"));
         let svg = page.eval("await saved.text()");
-        assert!(svg.as_str().unwrap().contains(text), "{name}: {svg}");
+        let svg = svg.as_str().unwrap();
+        assert!(svg.contains(text), "{name}: {svg}");
+        // librsvg or resvg draws each of these wrongly.
+        for unread in [
+            "color(",
+            "color-mix(",
+            "var(",
+            "light-dark(",
+            "dominant-baseline",
+            "pathLength",
+            "weight=\"650",
+        ] {
+            assert!(!svg.contains(unread), "{name} has {unread}");
+        }
     }
+    // A no-op has a mixed colour, and its label is centred by the baseline.
+    page.execute(
+        "const file = new DOMParser().parseFromString(await saved.text(), 'image/svg+xml').documentElement;
+        const copy = document.body.appendChild(file);
+        const pixel = (element) => {
+            const pen = new OffscreenCanvas(1, 1).getContext('2d');
+            pen.fillStyle = getComputedStyle(element).fill;
+            pen.fillRect(0, 0, 1, 1);
+            return [...pen.getImageData(0, 0, 1, 1).data];
+        };
+        window.differences = [$('svg.log'), copy]
+            .map(svg => svg.querySelector('[data-entry]'))
+            .map(entry => [entry.querySelector('.cell'), entry.querySelector('text').getBBox()])
+            .map(([cell, label]) => [...pixel(cell), label.y + label.height / 2])
+            .reduce((shown, saved) => shown.map((value, place) => Math.abs(value - saved[place])));",
+        &[],
+    );
+    assert_eq!(
+        page.eval("differences.filter(difference => difference > 1)"),
+        json!([])
+    );
 }
 
 #[test]

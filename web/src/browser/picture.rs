@@ -6,6 +6,8 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Blob, BlobPropertyBag, Element, HtmlAnchorElement, Node, Url, XmlSerializer};
 use yew::NodeRef;
 
+use crate::svg::number::num;
+
 /// The properties that give the drawing its look.
 const LOOK: [&str; 17] = [
     "display",
@@ -23,9 +25,15 @@ const LOOK: [&str; 17] = [
     "font-family",
     "font-size",
     "font-weight",
+    "font-style",
     "text-anchor",
-    "dominant-baseline",
 ];
+
+/// The distance from the middle of a line to its baseline, in font sizes.
+const TO_BASELINE: f64 = 0.35;
+
+/// The margin of a file whose drawing may reach over its edges, as a share of its size.
+const MARGIN: f64 = 0.02;
 
 /// Safari reads a saved file only after the click, and may ask the reader first.
 const DOWNLOAD_MS: u32 = 60_000;
@@ -78,11 +86,12 @@ pub(crate) fn save(drawing: &Element, name: &str) -> Result<(), JsValue> {
     copy.set_attribute("width", &drawing.client_width().to_string())?;
     copy.set_attribute("height", &drawing.client_height().to_string())?;
     dress(drawing, &copy)?;
+    add_margin(drawing, &copy);
     // The light letters of the dark theme need its paper.
     if let Some(scope) = drawing.closest(".scope")?
         && let Some(style) = crate::browser::frames::window().get_computed_style(&scope)?
     {
-        let paper = style.get_property_value("background-color")?;
+        let paper = portable(&style.get_property_value("background-color")?);
         let rect = format!(
             "<rect x=\"-100%\" y=\"-100%\" width=\"300%\" height=\"300%\" fill=\"{paper}\"/>"
         );
@@ -116,8 +125,97 @@ fn dress(from: &Element, onto: &Element) -> Result<(), JsValue> {
         // A content policy may forbid the attribute `style`, and programs for slides read plain attributes better.
         copy.remove_attribute("style")?;
         for name in LOOK {
-            copy.set_attribute(name, &style.get_property_value(name)?)?;
+            copy.set_attribute(name, &portable(&style.get_property_value(name)?))?;
         }
+        simplify(
+            &source,
+            &copy,
+            style.get_property_value("dominant-baseline")? == "central",
+        )?;
     }
     Ok(())
+}
+
+/// Widens the copy's frame if the page shows what lies just outside it, such as the crown beside a log.
+fn add_margin(drawing: &Element, copy: &Element) -> Option<()> {
+    let style = crate::browser::frames::window()
+        .get_computed_style(drawing)
+        .ok()??;
+    let frame = copy.get_attribute("viewBox").filter(|_| {
+        style
+            .get_property_value("overflow")
+            .is_ok_and(|overflow| overflow == "visible")
+    })?;
+    let mut numbers = frame.split(' ').map(|number| number.parse::<f64>().ok());
+    let (x, y, width, height) = (
+        numbers.next()??,
+        numbers.next()??,
+        numbers.next()??,
+        numbers.next()??,
+    );
+    let grown = 1.0 + 2.0 * MARGIN;
+    let frame = [
+        x - MARGIN * width,
+        y - MARGIN * height,
+        grown * width,
+        grown * height,
+    ];
+    copy.set_attribute(
+        "viewBox",
+        &frame.map(|number| num(number).to_string()).join(" "),
+    )
+    .ok()
+}
+
+/// Turns what librsvg ignores into plain positions and sizes: a centred baseline, `textLength` and `pathLength`.
+fn simplify(source: &Element, copy: &Element, is_centred: bool) -> Result<(), JsValue> {
+    let get = |name| {
+        copy.get_attribute(name)
+            .and_then(|value| value.trim_end_matches("px").parse().ok())
+            .unwrap_or(0.0)
+    };
+    let set = |name, value: f64| copy.set_attribute(name, &num(value).to_string());
+    if let Some(length) = source.get_attribute("textLength") {
+        let fitted = source.get_bounding_client_rect().width();
+        source.remove_attribute("textLength")?;
+        let natural = source.get_bounding_client_rect().width();
+        source.set_attribute("textLength", &length)?;
+        if natural > fitted {
+            set("font-size", get("font-size") * fitted / natural)?;
+        }
+    }
+    if is_centred && copy.tag_name() == "text" {
+        set("y", get("y") + TO_BASELINE * get("font-size"))?;
+    }
+    // Only the circles of timers have a `pathLength`.
+    if copy.has_attribute("pathLength") {
+        let unit = std::f64::consts::TAU * get("r") / get("pathLength");
+        for dashes in ["stroke-dasharray", "stroke-dashoffset"] {
+            set(dashes, get(dashes) * unit)?;
+        }
+        copy.remove_attribute("pathLength")?;
+    }
+    Ok(())
+}
+
+/// A computed value as librsvg and resvg read it. `color-mix()` computes to `color(srgb …)`, which they draw black.
+fn portable(value: &str) -> String {
+    // resvg knows font weights only in hundreds.
+    if value == "650" {
+        return "700".to_owned();
+    }
+    let Some(channels) = value.strip_prefix("color(srgb ") else {
+        return value.to_owned();
+    };
+    let mut channels = channels
+        .split([' ', '/', ')'])
+        .filter(|word| !word.is_empty());
+    let [red, green, blue] = [(); 3].map(|()| {
+        let share = channels.next().and_then(|word| word.parse::<f64>().ok());
+        (share.unwrap_or(0.0) * 255.0).round() as u8
+    });
+    format!(
+        "rgba({red}, {green}, {blue}, {})",
+        channels.next().unwrap_or("1")
+    )
 }

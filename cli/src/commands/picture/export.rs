@@ -66,13 +66,7 @@ fn trees(svgs: &[String]) -> Result<Vec<Tree>, String> {
     }
     fonts.set_sans_serif_family("DejaVu Sans");
     fonts.set_monospace_family("DejaVu Sans Mono");
-    // The converter knows only weights in hundreds.
-    let trees = svgs.iter().map(|svg| {
-        Tree::from_str(
-            &svg.replace("font-weight=\"650\"", "font-weight=\"700\""),
-            &options,
-        )
-    });
+    let trees = svgs.iter().map(|svg| Tree::from_str(svg, &options));
     let trees = trees
         .collect::<Result<Vec<_>, _>>()
         .map_err(|error| format!("The picture cannot be converted: {error}."))?;

@@ -61,7 +61,11 @@ pub(crate) fn picture(_: &Picture) -> Verdict {
 
 #[cfg(feature = "picture")]
 pub(crate) fn picture(task: &Picture) -> Verdict {
-    let written = draw::pictures(task).and_then(|svgs| {
+    let written = draw::pictures(task).and_then(|mut svgs| {
+        // resvg knows font weights only in hundreds.
+        for svg in &mut svgs {
+            *svg = svg.replace("font-weight=\"650\"", "font-weight=\"700\"");
+        }
         let Some(file) = &task.output else {
             crate::print_line(svgs[0].trim_end());
             return Ok(());
