@@ -4,9 +4,9 @@
 const ACTS = "[data-quorum]";
 
 // What the address of a link names after its `#`. Many sites write addresses anew: absolute, or with
-// percent signs.
+// percent signs. Pandoc's slides put a slash after the `#`.
 export function namedBy(link) {
-  const name = link.hash?.slice(1) ?? "";
+  const name = link.hash?.replace(/^#\/?/, "") ?? "";
   try {
     return decodeURIComponent(name);
   } catch {

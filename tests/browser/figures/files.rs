@@ -66,6 +66,20 @@ fn an_entity_in_data_is_data() {
 }
 
 #[test]
+fn a_link_acts_after_pandoc_has_put_a_slash_into_its_address() {
+    let page = Course::with(
+        "<pre class=quorumscope>show ring\n\nservers 3</pre>
+<a id=first href='#/fig-1: crash S1'>crash</a> <a id=second href='#/fig-1' data-quorum='crash S2'>crash</a>",
+    );
+    for (link, server) in [("#first", "S1"), ("#second", "S2")] {
+        page.click(link);
+        page.see(&format!(
+            "quorum-scope >>> [data-server={server}][data-up=false]"
+        ));
+    }
+}
+
+#[test]
 fn a_block_from_a_word_processor_reads_like_clean_text() {
     let page = Course::with(
         "<pre class=quorumscope>\u{200b}show ri\u{ad}ng\nstart until\u{a0}leader\nheight\u{202f}300\u{200e}
