@@ -1,4 +1,5 @@
-// Checks that the oldest browsers of the README have all the CSS of these files, by MDN's compatibility data.
+// Checks that the oldest browsers of the README know the names in these CSS files, by MDN's compatibility data.
+// It does not check the syntax of values, such as the alternative text in `content`.
 // Usage: node browsers.js FILE…
 
 import { readFileSync } from "node:fs";
