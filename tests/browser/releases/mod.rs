@@ -7,3 +7,4 @@ mod upgrade;
 mod v0_1_3;
 mod v0_1_4;
 mod v0_1_5;
+mod v0_1_6;

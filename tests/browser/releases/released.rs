@@ -2,6 +2,7 @@
 
 use std::process::Command;
 
+use super::v0_1_6::assert_laboratory;
 use crate::page::{Page, view};
 use quorumscope_core::history::RELEASE;
 use quorumscope_core::script::link::encode;
@@ -29,6 +30,7 @@ fn released_links_open_in_their_state_without_a_notice() {
         page.open(&read(&format!("{link}.url")).trim().replace(HOST, &address));
         assert_opens(&page, &link);
         let state: Value = serde_json::from_str(&read(&format!("{link}.state.json"))).unwrap();
+        assert_laboratory(&page, &link, &state);
         let is_compared = state["compared"] == true;
         assert_eq!(page.ask("cluster.compared"), is_compared, "{link}");
     }
@@ -70,6 +72,7 @@ fn a_page_written_for_the_released_api_works() {
         ("85eebbd2", 6),
         ("b96f713a", 4),
         ("b02b59e7", 5),
+        ("416c1da8", 13),
     ] {
         let page = read(&format!("{release}/callers/api.html"));
         let site = Site::dist_below("", &[("/api.html", &page)]);

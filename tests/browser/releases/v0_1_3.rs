@@ -5,6 +5,7 @@ use quorumscope_tests::released::{assert_view, read, read_json, release_folder, 
 use serde_json::{Value, json};
 
 use super::released::{Course, HOST, restore_storage};
+use super::v0_1_6::assert_laboratory;
 use crate::laboratory::run_files::drop_file;
 use crate::laboratory::runs::reload;
 use crate::page::Page;
@@ -27,6 +28,7 @@ fn assert_run_opens(page: &Page, run: &str) {
     for (key, value) in page.ask(CONTROLS).as_object().unwrap() {
         assert_eq!(*value, state[key], "{run}: {key}");
     }
+    assert_laboratory(page, run, &state);
     if let Some(chosen) = state.get("chosen") {
         // The samples have either no answer or a wrong one.
         page.see(".quiz");
@@ -58,14 +60,20 @@ fn saved_files_open_with_their_branches() {
 #[test]
 fn stored_runs_are_listed_and_open_with_their_branches() {
     for run in runs() {
-        let page = Page::still();
-        restore_storage(&page, release_folder(&run), "runs");
-        reload(&page);
-        page.click(".runs-menu > summary");
         let id = &read_json(&format!("{run}.state.json"))["id"];
+        let page = list_stored_runs(release_folder(&run));
         page.click(&format!("[data-recent={id}]"));
         assert_run_opens(&page, &run);
     }
+}
+
+/// Opens My runs in a new laboratory that has a release's stored runs.
+pub(super) fn list_stored_runs(release: &str) -> Page {
+    let page = Page::still();
+    restore_storage(&page, release, "runs");
+    reload(&page);
+    page.click(".runs-menu > summary");
+    page
 }
 
 #[test]

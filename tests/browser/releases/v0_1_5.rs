@@ -6,6 +6,7 @@ use serde_json::json;
 
 use super::released::{Course, HOST};
 use super::v0_1_3::{assert_results, open_run};
+use super::v0_1_6::assert_laboratory;
 use crate::page::{Page, view};
 
 const RELEASE: &str = "b02b59e7";
@@ -14,11 +15,12 @@ const RELEASE: &str = "b02b59e7";
 const ONE_RIGHT: &str = "b02b59e7/questions/01-one-right";
 
 /// Asserts that a question is open at its instant, and answers it.
-fn assert_asks(reader: &Browser, question: &str) {
+pub(super) fn assert_asks(reader: &Browser, question: &str) {
     let state = read_json(&format!("{question}.state.json"));
     reader.see("quorum-scope[data-ready]");
     reader.see(".unanswered");
     assert_view(question, &view(reader), &state["shown"]);
+    assert_laboratory(reader, question, &state);
     assert_eq!(state["question"], reader.text(".quiz .card"));
     let choices = reader.eval("$$('.choices button').map(choice => choice.textContent)");
     assert_eq!(choices, state["choices"]);
@@ -67,15 +69,20 @@ fn links_ask_their_questions_and_judge_the_answers() {
 
 #[test]
 fn the_figure_and_the_frame_ask_the_question_of_the_link() {
+    for_figure_and_frame(ONE_RIGHT, assert_asks);
+}
+
+/// Opens the figure and the frame of a sample, and checks each.
+pub(super) fn for_figure_and_frame(sample: &str, check: fn(&Browser, &str)) {
     let [figure, frame] =
-        ["figure", "frame"].map(|way| read(&format!("{ONE_RIGHT}.{way}.html")).replace(HOST, ""));
+        ["figure", "frame"].map(|way| read(&format!("{sample}.{way}.html")).replace(HOST, ""));
     let page =
         format!(r#"<!doctype html><meta charset="utf-8"><link rel="icon" href="data:,">{figure}"#);
     let site = Site::dist_below("", &[("/figure.html", &page)]);
     let browser = Browser::start(&site);
     for path in ["figure.html", &frame.split('"').nth(1).unwrap()[1..]] {
         browser.open(path);
-        assert_asks(&browser, ONE_RIGHT);
+        check(&browser, sample);
     }
 }
 
