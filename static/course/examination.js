@@ -87,6 +87,9 @@ function button(text, does) {
 
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 
+/** @param {{ condition?: string }} choice */
+const isMarked = ({ condition }) => condition === "true" || condition === "false";
+
 // What was answered: a choice by its place as it is written, a task by the recording of what was done.
 const begin = (number) => ({ edition, number, name: "", answers: Array(Attempt.questionsIn(edition)).fill(null), isDone: false });
 let attempt;
@@ -229,8 +232,8 @@ class Asked {
       if (sheet.isDone || this.answer !== null) return;
       sheet.answers[this.place] = answer;
       // Only its words identify a choice that is marked `right` or `wrong`.
-      const { text, condition } = this.element.question.choices[answer] ?? {};
-      if (condition === "true" || condition === "false") sheet.words = sheet.answers.map((_, place) => (place === this.place ? text : (sheet.words?.[place] ?? null)));
+      const choice = this.element.question.choices[answer] ?? {};
+      if (isMarked(choice)) sheet.words = sheet.answers.map((_, place) => (place === this.place ? choice.text : (sheet.words?.[place] ?? null)));
     });
     refresh();
   }
@@ -307,6 +310,12 @@ class Asked {
       if (this.isOlder && simulated >= 0) this.rightChoices = [...choices.keys()].filter((place) => figure.holds(choices[place].condition));
     } catch (error) {
       if (this.rightChoices.length === 0) throw error;
+    }
+    if (sheet.behaviour < BEHAVIOUR) {
+      // The figure notes a correction when it has drawn the run.
+      await pause(0);
+      const key = choices.every(isMarked) ? "its author's key" : "today's run";
+      if (element.correction) this.caveat = `${this.name} is scored by ${key}. ${element.correction}`;
     }
     const rights = this.rightChoices.length > 0 ? this.rightChoices : [simulated];
     const corrected = this.correctedKey?.find((choice) => choice !== simulated);
@@ -398,7 +407,7 @@ async function showResult() {
     if (one.chapter) item.append(" or read ", one.chapter.cloneNode(true));
     list.append(item);
   }
-  for (const { note } of all) if (note) list.append(made("li", note));
+  for (const note of all.flatMap((one) => [one.note, one.caveat])) if (note) list.append(made("li", note));
   foot.replaceChildren(made("h2", `${all.length - mistakes.length} of ${all.length} are right`, { tabIndex: -1 }), list, isOwn ? handIn() : whose(), button(ASSIGNMENT ? "Start again with another number" : "Take another examination", another));
 }
 

@@ -198,6 +198,11 @@ export class QuorumQuestion extends HTMLElement {
     return until ? [...runs, this.figure.awaitingLine(until)] : runs;
   }
 
+  /** A sentence if the question comes from an earlier release, and a correction may have changed the run so far. */
+  get correction() {
+    return this.figure.shadowRoot.querySelector("[data-correction]")?.getAttribute("data-correction");
+  }
+
   /** The condition of a task, and for how many milliseconds it must hold. */
   get goal() {
     const { condition, span } = this.figure.watchGoal(this.question.until);
@@ -356,7 +361,8 @@ export class QuorumQuestion extends HTMLElement {
       if ((right || isChosen) && because && !repeats) choice.item.append(withCode(made("em", ""), because));
       if (isChosen) isRight = right;
     }
-    this.#said(isRight ? "You were right." : this.question.choices.every(isMarked) ? "That is not right." : "It came out differently.");
+    const result = this.#said(isRight ? "You were right." : this.question.choices.every(isMarked) ? "That is not right." : "It came out differently.");
+    if (this.correction) result.append(` ${this.correction}`);
     this.dispatchEvent(new CustomEvent("quorum-answered", { bubbles: true, composed: true, detail: { right: isRight } }));
     return isRight;
   }

@@ -17,6 +17,8 @@ pub(crate) struct Trial {
     pub(crate) start: Player,
     /// The indexes of the right choices.
     pub(crate) right: Vec<usize>,
+    /// The run in which a question's choices were judged.
+    pub(crate) end: Option<Player>,
     /// What a task asks for.
     pub(crate) goal: Option<Goal>,
 }
@@ -44,11 +46,12 @@ impl Trial {
         let goal = question
             .is_task
             .then(|| question::read_goal(&question, &names_of(&start), mistakes));
-        let right = judged.map(|judged| judged.choices).unwrap_or_default();
+        let (right, end) = judged.map(|judged| (judged.choices, judged.run)).unzip();
         Ok(Self {
             question,
             start,
-            right,
+            right: right.unwrap_or_default(),
+            end,
             goal: goal.flatten(),
         })
     }

@@ -61,6 +61,9 @@ pub(crate) struct Score {
     /// For each of the student's questions: its index in the paper, and the answer.
     pub(crate) answers: Vec<(usize, Option<Answer>)>,
     pub(crate) marks: Vec<Mark>,
+    /// The seed of each question and the behaviour, on which an assignment's key may depend.
+    pub(crate) seeds: Vec<Option<u64>>,
+    pub(crate) behaviour: u32,
     /// See [`Graded::unidentified`].
     pub(crate) unidentified: Vec<usize>,
     /// What the teacher should know about it.
@@ -84,8 +87,8 @@ pub(crate) struct Judge {
     /// Whether `--same-order` is given.
     has_same_order: bool,
     /// Only the assignments that links ask for are read, so that an unfinished one harms nobody. The key is a link's
-    /// assignment, its version, and whether this release has built its page.
-    assignments: HashMap<(String, String, bool), Result<Assignment, String>>,
+    /// assignment, its version, and its behaviour.
+    assignments: HashMap<(String, String, u32), Result<Assignment, String>>,
     /// Many students of a class have the same questions.
     situations: Situations,
     papers: HashMap<String, Rc<Paper>>,
@@ -140,6 +143,9 @@ impl Judge {
             paper: paper.clone(),
             answers: hand_in.drawn().zip(hand_in.answers.clone()).collect(),
             marks: hand_in.marks(&EDITIONS, &mut self.situations),
+            // An edition has one key for each seed, which holds in every release.
+            seeds: vec![None; hand_in.answers.len()],
+            behaviour: BEHAVIOUR,
             unidentified: Vec::new(),
             notes: Vec::new(),
         }
@@ -155,7 +161,7 @@ impl Judge {
         let key = (
             hand_in.assignment.clone(),
             hand_in.edition.clone(),
-            hand_in.behaviour == BEHAVIOUR,
+            hand_in.behaviour,
         );
         let assignment = self
             .assignments
@@ -191,6 +197,8 @@ impl Judge {
             paper: paper.clone(),
             answers,
             marks,
+            seeds: hand_in.seeds.clone(),
+            behaviour: hand_in.behaviour,
             unidentified,
             notes,
         })

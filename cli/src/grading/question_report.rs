@@ -16,13 +16,35 @@ struct Tally<'a> {
     unanswered: usize,
     /// How often each choice was given and wrong.
     wrong: Vec<usize>,
-    /// The choices that were given and right.
-    right_choices: BTreeSet<usize>,
+    /// Each choice that was given, with whether it was right, and under which seed and behaviour.
+    verdicts: BTreeSet<(usize, bool, Option<u64>, u32)>,
     /// Whether a wrong answer is known only by its position, where another choice may stand today.
     has_unidentified: bool,
 }
 
 impl Tally<'_> {
+    /// Why one choice was right for one student and wrong for another, if that has happened.
+    fn dependence(&self) -> Option<&'static str> {
+        let (mut on_seed, mut on_release, mut on_either) = (false, false, false);
+        for (choice, _, seed, behaviour) in self.verdicts.iter().filter(|verdict| verdict.1) {
+            let wrong = self
+                .verdicts
+                .iter()
+                .filter(|other| other.0 == *choice && !other.1);
+            for (_, _, other_seed, other_behaviour) in wrong {
+                on_seed |= behaviour == other_behaviour;
+                on_release |= behaviour != other_behaviour && seed == other_seed;
+                on_either = true;
+            }
+        }
+        match (on_seed, on_release) {
+            (true, true) => Some("the seed and the release"),
+            (true, false) => Some("the seed"),
+            (false, true) => Some("the release"),
+            (false, false) => on_either.then_some("the seed or the release"),
+        }
+    }
+
     /// The text of the most common wrong choice, and how many gave it. In a tie, the first choice wins.
     fn commonest(&self, quote: fn(String) -> String) -> Option<(String, usize)> {
         let choices = self
@@ -50,7 +72,8 @@ impl Tally<'_> {
 fn tally<'a>(scores: &[&'a Score]) -> BTreeMap<(&'a str, usize), Tally<'a>> {
     let mut tallies = BTreeMap::new();
     for score in scores {
-        for ((index, answer), mark) in score.answers.iter().zip(&score.marks) {
+        let marks = score.marks.iter().zip(&score.seeds);
+        for ((index, answer), (mark, seed)) in score.answers.iter().zip(marks) {
             let question = &score.paper.questions[*index];
             let tally = tallies
                 .entry((&*score.paper.name, index + 1))
@@ -60,15 +83,15 @@ fn tally<'a>(scores: &[&'a Score]) -> BTreeMap<(&'a str, usize), Tally<'a>> {
                     right: 0,
                     unanswered: 0,
                     wrong: vec![0; question.choices.len()],
-                    right_choices: BTreeSet::new(),
+                    verdicts: BTreeSet::new(),
                     has_unidentified: false,
                 });
             tally.asked += 1;
+            if let Some(Answer::Choice(choice)) = answer {
+                let verdict = (*choice, mark.is_right(), *seed, score.behaviour);
+                tally.verdicts.insert(verdict);
+            }
             match answer {
-                Some(Answer::Choice(choice)) if mark.is_right() => {
-                    tally.right += 1;
-                    tally.right_choices.insert(*choice);
-                }
                 _ if mark.is_right() => tally.right += 1,
                 None => tally.unanswered += 1,
                 Some(Answer::Choice(choice)) if *choice < tally.wrong.len() => {
@@ -108,13 +131,8 @@ pub(crate) fn table(scores: &[&Score]) -> Vec<String> {
                 .commonest(|text| format!("“{text}”"))
                 .map(|(text, count)| format!("most common wrong answer: {text} ({count})")),
         );
-        if tally
-            .right_choices
-            .iter()
-            .any(|choice| tally.wrong.get(*choice).is_some_and(|count| *count > 0))
-        {
-            parts.push("the right answer depends on the seed".to_owned());
-        }
+        let dependence = tally.dependence();
+        parts.extend(dependence.map(|cause| format!("the right answer depends on {cause}")));
         lines.push(format!("     {}", parts.join("; ")));
     }
     lines

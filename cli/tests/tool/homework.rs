@@ -504,6 +504,48 @@ fn a_hand_in_is_scored_by_the_runs_of_its_own_release() {
     }
 }
 
+/// A link of an earlier or of this release, whose questions have the seeds of their scripts.
+fn link_of(behaviour: u32, version: &str, answers: &[Option<usize>]) -> String {
+    let hand_in = json!({
+        "assignment": "week", "edition": version, "behaviour": behaviour, "number": 7, "name": format!("of {behaviour}"),
+        "seeds": vec![Value::Null; answers.len()], "answers": answers,
+    });
+    format!("week.html#hand-in={}\n", encode(&hand_in.to_string()))
+}
+
+#[test]
+fn a_class_of_several_releases_has_a_key_for_each_and_the_report_says_so() {
+    let sheet = include_str!("../../../tests/data/short-cut/week.md");
+    let (folder, version) = course("releases", "", sheet.split("---\n").last().unwrap());
+    let links = [14, 15].map(|behaviour| link_of(behaviour, &version, &[Some(0), None]));
+    let (said, _) = grade(&folder, &links.concat(), "--questions");
+    assert!(said.contains("1 of 2 right"), "{said}");
+    assert!(said.contains("answer depends on the release\n"), "{said}");
+}
+
+#[test]
+fn a_choice_that_a_correction_may_have_changed_gets_a_note() {
+    let sheet = include_str!("../../../tests/data/corrected/week.md");
+    let (folder, version) = course("corrected", "", sheet.split("---\n").last().unwrap());
+    let notes = |behaviour| {
+        let (said, code) = grade(&folder, &link_of(behaviour, &version, &[Some(0); 4]), "");
+        assert!(code == 0 && said.contains("4 of 4"), "{said}");
+        let notes = said.lines().filter_map(|line| line.split_once("question "));
+        let notes =
+            notes.filter_map(|(_, note)| note.split_once(". Its right answer may have changed"));
+        notes.map(|(note, _)| note.to_owned()).collect::<Vec<_>>()
+    };
+    let all = [
+        "1 is scored by today's run",
+        "2 is scored by its author's key",
+        "3 is scored by today's run",
+    ];
+    assert_eq!(notes(15), all);
+    // The connections of release 0.1.5 break at a cut, as they always did.
+    assert_eq!(notes(14), all[..2]);
+    assert_eq!(notes(BEHAVIOUR), [""; 0]);
+}
+
 #[test]
 fn the_page_notes_todays_behaviour_in_an_attempt() {
     let page = include_str!("../../../static/course/examination.js");

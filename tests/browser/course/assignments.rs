@@ -109,6 +109,34 @@ fn an_attempt_of_release_0_1_5_is_finished_and_scored_under_its_own_behaviour() 
 }
 
 #[test]
+fn an_older_attempt_and_its_link_name_the_answers_that_a_correction_may_have_changed() {
+    const DOUBTED: &str = "$$('.foot li').map(note => note.textContent).filter(note => note.includes('may have changed')).map(note => note.split('.')[0])";
+    let folder = tempfile::tempdir().unwrap();
+    let (_site, browser) = open_sheet(folder.path(), include_str!("../../data/corrected/week.md"));
+    let stored = json!({ "edition": browser.eval("edition"), "number": 5, "name": "", "answers": [0, 0, 0, 0], "isDone": false, "behaviour": 15 });
+    browser.eval("await finish()");
+    assert_eq!(browser.eval(DOUBTED), json!([]));
+    browser.open("index.html");
+    browser.execute(
+        "localStorage['quorumscope-assignment:/homework:1'] = JSON.stringify(arguments[0])",
+        &[stored],
+    );
+    browser.open("homework.html#5");
+    browser.wait_until("$('.foot')?.textContent.includes('answered 4 of 4')");
+    hand_in(&browser, folder.path(), "4 of 4", &["--course", "course"]);
+    let doubted = json!([
+        "Question 1 is scored by today's run",
+        "Question 2 is scored by its author's key",
+        "Question 3 is scored by today's run"
+    ]);
+    assert_eq!(browser.eval(DOUBTED), doubted);
+    browser.open("index.html");
+    browser.open("homework.html#5");
+    browser.see(".foot h2");
+    assert_eq!(browser.eval(DOUBTED), doubted);
+}
+
+#[test]
 fn a_replayed_solution_does_not_scroll_away_from_the_result() {
     let folder = tempfile::tempdir().unwrap();
     let (_site, browser) = open(folder.path(), "liars#challenge");

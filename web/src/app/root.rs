@@ -505,6 +505,11 @@ impl App {
                 .root
                 .toggle_attribute_with_force("data-disaster", is_found);
         }
+        // `static/element/questions.js` adds this sentence to its verdict.
+        let _ = match model.correction() {
+            Some(sentence) => shell.root.set_attribute("data-correction", &sentence),
+            None => shell.root.remove_attribute("data-correction"),
+        };
         drop(model);
         shell.emit("quorum-change", &detail);
         for violation in self.view.violations.iter().rev().take(fresh_violations) {

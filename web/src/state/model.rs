@@ -395,7 +395,6 @@ impl Model {
     /// What the reader should know about a run that works: its release, and settings that prevent progress.
     pub(crate) fn warnings(&self) -> Vec<String> {
         let all = self
-            .player
             .release_notice()
             .into_iter()
             .chain(self.player.warnings())

@@ -32,7 +32,7 @@ pub(crate) struct HandIn {
     pub(crate) number: u64,
     pub(crate) name: String,
     /// The seed that each question had, if it was not that of its script.
-    seeds: Vec<Option<u64>>,
+    pub(crate) seeds: Vec<Option<u64>>,
     pub(crate) answers: Vec<Option<Answer>>,
     /// The words of each answer that is a marked choice, since no condition identifies it. Links of 0.1.5 have none.
     #[serde(default)]
@@ -105,6 +105,11 @@ impl HandIn {
             result.notes.extend(
                 former.map(|former| corrected_key(number, &runs.quote(&trial.right), former)),
             );
+            let answered = trial.end.as_ref().filter(|_| answer.is_some());
+            let correction = answered.and_then(|run| run.correction_since(self.behaviour));
+            result
+                .notes
+                .extend(correction.map(|why| self.may_have_changed(number, choices, why)));
             let mark = match (&answer, &trial.goal) {
                 (Some(Answer::Choice(choice)), _)
                     if trial.right.contains(choice) || corrected.contains(choice) =>
@@ -140,6 +145,19 @@ impl HandIn {
                     && choice.is_marked()
                     && (is_corrected || choice.mark() == choices[index].mark())
             })
+    }
+
+    /// A link holds no key, so nothing can tell whether its page had the same one.
+    fn may_have_changed(&self, number: usize, choices: &[Choice], correction: &str) -> String {
+        let key = if choices.iter().all(Choice::is_marked) {
+            "its author's key"
+        } else {
+            "today's run"
+        };
+        format!(
+            "question {number} is scored by {key}. Its right answer may have changed since {}, because {correction}",
+            release_of(self.behaviour)
+        )
     }
 
     fn has_other_seeds(&self) -> String {

@@ -1,6 +1,6 @@
 //! What a script or the page around a figure asks its reader.
 
-use quorumscope_core::history::{Player, Waiting};
+use quorumscope_core::history::{Player, Replay, Waiting, release_of};
 use quorumscope_core::script::{self, Located, Step};
 use quorumscope_core::time::{Duration, Time};
 
@@ -61,6 +61,27 @@ impl Model {
     pub fn pass_over(&mut self) {
         self.player.go_on();
         self.play();
+    }
+
+    /// Says that this release runs the script differently, and what that means for the answer to its question.
+    pub(super) fn release_notice(&self) -> Option<String> {
+        let notice = self.player.release_notice();
+        let is_judged = (self.player.prediction()).is_some_and(|made| made.verdict.is_some());
+        if !is_judged || self.player.replay() == Some(Replay::Same) {
+            return notice;
+        }
+        let notice = notice.map(|notice| notice + " The question's right answer may have changed.");
+        notice.or_else(|| self.correction())
+    }
+
+    /// What to tell the reader of a question without a digest, if a correction may have changed its run.
+    pub(crate) fn correction(&self) -> Option<String> {
+        let behaviour = self.player.header().behaviour?;
+        let correction = self.player.correction_since(behaviour)?;
+        let release = release_of(behaviour);
+        Some(format!(
+            "This question comes from {release}. Its right answer may have changed, because {correction}."
+        ))
     }
 
     /// Says that the reader's act has cancelled the rest of the script. A lesson's own panel says that, too.
@@ -160,6 +181,42 @@ mod tests {
             model.unanswered(None),
             Some((Time::from_millis(1_000), script))
         );
+    }
+
+    #[test]
+    fn the_verdict_on_an_older_question_says_if_the_answer_may_have_changed() {
+        let judged = |header: &str, end: &str| {
+            let question = "ask \"Safe?\" choice \"Yes\" right choice \"No\" wrong";
+            let script = format!("{header}\n{question}\ncut S1 S2\nwait 10ms\nsay \"So.\"\n{end}");
+            let mut model = Model::open(&script, &[]);
+            model.meet(None);
+            assert_eq!(model.warnings(), [""; 0]);
+            model.answer(0);
+            model.skip_to_verdict(|| 0.0);
+            model
+        };
+        let variant = "behaviour 15\nset variant last-term-only";
+        let mut same = judged(variant, "end 10ms");
+        let recording = same.script();
+        for (header, end, words) in [
+            (
+                "behaviour 15",
+                "end 10ms digest 0123456789abcdef",
+                Some("another state"),
+            ),
+            (variant, "", Some("Figure 2")),
+            ("behaviour 14\noff persist_vote", "", Some("release 0.1.5")),
+            ("behaviour 15\nprotocol zab", "", Some("waits at a cut")),
+            (variant, recording.lines().last().unwrap(), None),
+            ("behaviour 16\nset variant last-term-only", "", None),
+            ("behaviour 14\nprotocol zab", "", None),
+            ("behaviour 15", "", None),
+        ] {
+            let said = judged(header, end).warnings().concat();
+            assert!(said.contains(words.unwrap_or_default()), "{header}: {said}");
+            let doubts = said.contains("right answer may have changed");
+            assert_eq!(doubts, words.is_some(), "{header}: {said}");
+        }
     }
 
     #[test]
