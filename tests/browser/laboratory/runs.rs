@@ -1,6 +1,7 @@
 //! The run as the reader's document: reload, Back, other systems, tabs, and storage that fails.
 
 use crate::page::Page;
+use quorumscope_core::script::link::encode;
 use serde_json::{Value, json};
 
 const RECENT: &str = "Object.keys(localStorage).filter(key => key.startsWith('quorumscope.run:'))";
@@ -269,6 +270,63 @@ fn looking_at_a_link_lists_no_run_until_the_reader_acts() {
     assert_eq!(page.eval(&format!("{RECENT}.length")), 1);
     page.run("client B create /mine");
     page.wait_until(&format!("{RECENT}.length === 2"));
+}
+
+#[test]
+fn questions_and_examples_that_are_only_viewed_leave_the_readers_runs_alone() {
+    let page = Page::at("laboratory.html?paused&pane=clients");
+    make_runs(&page, 20);
+    let own = page.eval(RECENT);
+    page.pick("examples", "A watch fires once");
+    page.see("[data-card=B]");
+    for number in 1..=21 {
+        let question =
+            format!("ask \"Question {number}?\" choice \"Yes\" right choice \"No\" wrong");
+        page.eval(&format!("location.hash = 'run={}'", encode(&question)));
+        page.reads(".quiz .card", &format!("Question {number}?"));
+    }
+    assert_eq!(
+        page.eval(&format!("{own}.every(key => key in localStorage)")),
+        true
+    );
+    assert_eq!(page.eval("$$('.notice').length"), 0);
+    page.click(".runs-menu > summary");
+    page.reads("[data-recent] b", "Question 20?");
+    page.reads("[data-recent] small", "only viewed");
+}
+
+#[test]
+fn no_way_to_start_a_new_run_inherits_the_behaviour_of_an_old_link() {
+    let link = encode("protocol zab\nservers 3\nbehaviour 14\nat 500ms isolate S3\nend 600ms");
+    let ways: [fn(&Page); 4] = [
+        |page| page.pick("runs-menu", "Start a new run"),
+        |page| page.pick("examples", "A watch fires once"),
+        |page| {
+            page.push("Settings");
+            page.push("Start over");
+        },
+        |page| {
+            page.pick("more-menu", "Edit the logs");
+            page.push("Start from here");
+        },
+    ];
+    let page = Page::blank();
+    for (number, start) in ways.into_iter().enumerate() {
+        let pane = if number == 1 { "clients" } else { "log" };
+        page.leave();
+        page.open(&format!("laboratory.html?pane={pane}#run={link}"));
+        page.reads(
+            "[data-behaviour='14']",
+            "a cut breaks Zab's connections at once",
+        );
+        start(&page);
+        page.wait_until("!$('[data-behaviour]')");
+        let script = script(&page);
+        assert!(
+            script.contains("protocol zab") && !script.contains("behaviour-14"),
+            "{script}"
+        );
+    }
 }
 
 #[test]

@@ -529,7 +529,11 @@ impl App {
         script: &str,
         scenario: Option<&'static str>,
     ) -> bool {
-        if model.load(script, &[]).is_err() {
+        let renewed = FULL.then(|| model.without_inherited(script));
+        if model
+            .load(renewed.as_deref().unwrap_or(script), &[])
+            .is_err()
+        {
             return false;
         }
         model.begin_at("");

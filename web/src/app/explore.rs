@@ -120,7 +120,7 @@ impl App {
         };
         let settings = Draft::of(&model.script());
         let header = match example.protocol(settings.protocol) {
-            same if same == settings.protocol => settings.script(),
+            same if same == settings.protocol => model.without_inherited(&settings.script()),
             other => format!("protocol {other}\n"),
         };
         let scene = Player::open(&header)
@@ -131,7 +131,7 @@ impl App {
         match scene {
             Ok(player) => {
                 if self.load(model, &header, Some(PLAIN)) {
-                    *model.player_mut() = player;
+                    model.show_example(player);
                     model.compare(false);
                     (self.desk.pane, self.desk.tab) = (pane, Tab::Story);
                     self.desk.shows_clients = example.shows_clients;

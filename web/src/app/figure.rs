@@ -95,6 +95,10 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
             { disaster::variant_notice(&model, Html::default()) }
             { for violated(&shown.view) }
             if FULL {
+                // The author's own run needs no warning, but the reader's experiments would mislead.
+                if model.player().is_edited() {
+                    { disaster::behaviour_notice(&model) }
+                }
                 { for model.disaster.as_ref().map(|disaster| disaster::strip(disaster, on)) }
             }
             if !shown.notes.is_empty() || shown.waiting.is_some() || shown.quiz.is_some() {

@@ -1,6 +1,8 @@
 //! Thin wrappers around the browser: frames, focus, clipboard and downloads.
 
 pub(crate) mod clipboard;
+#[cfg(test)]
+pub(crate) mod fake;
 pub(crate) mod focus;
 pub mod frames;
 pub(crate) mod input_queue;

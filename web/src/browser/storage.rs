@@ -2,8 +2,12 @@
 
 use std::collections::BTreeMap;
 
+#[cfg(not(test))]
 use web_sys::Storage;
 
+#[cfg(test)]
+use super::fake::{Storage, window};
+#[cfg(not(test))]
 use super::frames::window;
 
 /// Why a text is only in memory.

@@ -1,6 +1,7 @@
 //! What the search for a disaster says, and what can be done with what it found.
 
 use quorumscope_core::raft::{Harm, Variant};
+use quorumscope_core::script::Protocol;
 use quorumscope_core::search::AccountStep;
 use yew::prelude::*;
 
@@ -99,6 +100,17 @@ pub(crate) fn variant_notice(model: &Model, buttons: Html) -> Html {
     }
 }
 
+/// Says that Zab runs as it did in an earlier release. The reader cannot dismiss it.
+pub(crate) fn behaviour_notice(model: &Model) -> Html {
+    html! {
+        if model.has_behaviour_14() && model.player().header().protocol == Protocol::Zab {
+            <div class="variant" data-behaviour="14">
+                <p><b>{ "This is an older Zab (behaviour-14): " }</b>{ "a cut breaks Zab's connections at once. In ZooKeeper and in a new run, they outlast a short cut." }</p>
+            </div>
+        }
+    }
+}
+
 /// The laboratory's strips about a changed rule, and about the search for its harm.
 pub(crate) fn strips(model: &Model, on: &Callback<Action>) -> Html {
     let find = || button("Find a disaster", Action::Disaster(Wish::Find), on);
@@ -118,7 +130,13 @@ pub(crate) fn strips(model: &Model, on: &Callback<Action>) -> Html {
     html! {
         <>
             { variant_notice(model, offers.unwrap_or_default()) }
+            { behaviour_notice(model) }
             if let Some(disaster) = &model.disaster {
+                if let Some(name) = header.rules_off.first() {
+                    <div class="variant" data-rule-off={name.clone()}>
+                        <p><b>{ switch.map_or("A rule is switched off: ", |_| NOT_RAFT) }</b>{ switch.map_or(name.as_str(), |switch| switch.text()) }{ "." }</p>
+                    </div>
+                }
                 { strip(disaster, on) }
             } else if model.lacks_a_rule() {
                 <div class="disaster">

@@ -100,7 +100,7 @@ pub(super) fn RunControls(props: &Props) -> Html {
                     <p>{ if controls.is_refused {
                         "This browser cannot store all your runs. To keep one, save it as a file.".to_owned()
                     } else if stores {
-                        format!("This browser keeps the last {MAX_RUNS} runs in which you have acted.")
+                        format!("This browser keeps the last {MAX_RUNS} runs in which you have acted, and up to {MAX_RUNS} that you have only viewed.")
                     } else {
                         "Your runs stay here until you leave this page. If this page blocks downloads, use Share to keep one.".to_owned()
                     } }</p>
@@ -122,7 +122,10 @@ fn keep_focus(event: &MouseEvent) {
 
 fn row(entry: &Entry, open: Callback<MouseEvent>, remove: Callback<MouseEvent>) -> Html {
     let (title, details) = match &entry.head {
-        Ok(head) => (title(head), details(head, entry.is_current)),
+        Ok(head) => (
+            title(head, entry.subject.as_deref()),
+            details(head, entry.is_current),
+        ),
         Err(Unreadable::Later(_)) => ("A run of a later release".to_owned(), String::new()),
         Err(Unreadable::Damaged(_)) => ("A damaged run".to_owned(), String::new()),
     };
@@ -130,7 +133,7 @@ fn row(entry: &Entry, open: Callback<MouseEvent>, remove: Callback<MouseEvent>) 
     html! {
         <li key={entry.id.clone()}>
             <button type="button" data-recent={entry.id.clone()} aria-current={entry.is_current.then_some("true")} onclick={(!entry.is_current).then_some(open)}>
-                <b>{ &title }</b>
+                <b dir="auto">{ &title }</b>
                 if let Some(last) = entry.head.as_ref().ok().and_then(|head| head.last.as_ref()) {
                     <code translate="no">{ last }</code>
                 }
@@ -147,11 +150,14 @@ fn counted(count: usize, one: &str, many: &str) -> String {
     format!("{count} {}", if count == 1 { one } else { many })
 }
 
-fn title(head: &Head) -> String {
+fn title(head: &Head, subject: Option<&str>) -> String {
     let file = head.scenario.as_deref();
     let mut scenarios = SCENARIOS.iter().filter(|known| known.title != PLAIN);
     if let Some(scenario) = scenarios.find(|known| Some(known.file) == file) {
         return scenario.title.to_owned();
+    }
+    if let Some(subject) = subject {
+        return subject.to_owned();
     }
     let system = head.protocol().map_or(head.protocol.clone(), system_title);
     format!(
@@ -166,7 +172,10 @@ fn title(head: &Head) -> String {
     reason = "a double holds a date to the millisecond"
 )]
 fn details(head: &Head, is_current: bool) -> String {
-    let mut parts = vec![counted(head.commands, "command", "commands")];
+    let mut parts = vec![match head.acted {
+        Some(false) => "only viewed".to_owned(),
+        _ => counted(head.commands, "command", "commands"),
+    }];
     parts.extend((head.branches > 1).then(|| format!("{} branches", head.branches)));
     if is_current {
         parts.push("open now".to_owned());

@@ -7,6 +7,7 @@ use quorumscope_core::script::{Script, Step};
 use quorumscope_core::search::{Account, Progress, Search};
 use quorumscope_core::time::{Duration, Time};
 
+use super::draft::modernize;
 use super::model::{Complaint, Met, Model};
 use super::playback::Speed;
 use super::what_if::Prediction;
@@ -166,7 +167,8 @@ pub(crate) fn start(model: &mut Model, prediction: Option<Prediction>) -> Result
         text: text.to_owned(),
     };
     // A branch may have other rules than the script that was opened.
-    let header = model.player().header().clone();
+    let mut header = model.player().header().clone();
+    modernize(&mut header);
     let prediction = prediction.or(header.variant().map(|_| Prediction::Skipped));
     if header.rules_off.is_empty() && header.variant().is_none() {
         let all = "all rules hold in this cluster, so no run does harm: switch a rule off first";

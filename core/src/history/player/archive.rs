@@ -58,6 +58,12 @@ impl Archive {
         &self.source
     }
 
+    /// What [`Player::is_edited`] says of the archived run.
+    #[doc(hidden)]
+    pub fn is_edited(&self) -> bool {
+        !matches!(&self.branches[..], [only] if only.acts.is_empty())
+    }
+
     /// Whether a later archive of the same run has gained no act and no branch, wherever its reader has moved.
     #[doc(hidden)]
     pub fn has_same_acts(&self, later: &Self) -> bool {

@@ -1,30 +1,35 @@
 //! Where the laboratory keeps runs.
 //!
 //! Each run that a tab shows has a *slot* in that tab's own storage, and the tab's history names the slot. So a reload or Back
-//! finds the very run that it left, whatever other tabs do. An edited run is also among the *recent runs*, which all tabs share.
+//! finds the very run that it left, whatever other tabs do. The *recent runs*, which all tabs share, hold each run in which
+//! the reader has acted, and the *viewed* runs that the reader has left without acting.
 
+mod limits;
 pub(crate) mod record;
 
+#[cfg(not(test))]
+use js_sys::{Date, Math};
 use quorumscope_core::script::Protocol;
 use quorumscope_core::spec::Ability;
 
+use self::limits::put;
+pub(crate) use self::limits::{MAX_RUN_BYTES, MAX_RUNS};
 use self::record::{Head, Record, Unreadable};
 use super::model::Notice;
-use crate::browser::storage::{Refusal, Store};
+#[cfg(test)]
+use crate::browser::fake::{Date, Math};
+use crate::browser::storage::Store;
 
 const PREFIX: &str = "quorumscope.run:";
-/// The most runs of a store. The oldest go first.
-pub(crate) const MAX_RUNS: usize = 20;
-/// The most bytes of one run, and of all runs of a store. Browsers give a site about five million, and the course needs some.
-pub(crate) const MAX_RUN_BYTES: usize = 1_000_000;
-const MAX_STORE_BYTES: usize = 2_000_000;
-const LIMITS: &str = "This browser keeps at most 20 runs and 2\u{a0}MB. To keep a run for good";
+const LIMITS: &str = "This browser keeps at most 20 runs in which you have acted, and 2\u{a0}MB of them. To keep a run for good";
 
 /// One of the recent runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Entry {
     pub(crate) id: String,
     pub(crate) head: Result<Head, Unreadable>,
+    /// See [`Record::subject`].
+    pub(crate) subject: Option<String>,
     pub(crate) is_current: bool,
 }
 
@@ -44,17 +49,19 @@ pub(crate) struct Library {
     pub(crate) stamp: Stamp,
     /// The record that was stored last, without its time.
     last: Option<Record>,
+    /// See [`Head::acted`].
+    has_acted: bool,
     /// The reason that the reader has been given for this run not being stored.
     told: Option<&'static str>,
 }
 
 fn new_name() -> String {
-    let chance = (js_sys::Math::random() * 1e15) as u64;
+    let chance = (Math::random() * 1e15) as u64;
     format!("{:x}-{chance:x}", now())
 }
 
 fn now() -> u64 {
-    js_sys::Date::now() as u64
+    Date::now() as u64
 }
 
 /// Whether two protocols run the same service, so that a run can go from one to the other.
@@ -75,6 +82,7 @@ impl Library {
             stores,
             stamp: Stamp::default(),
             last: None,
+            has_acted: false,
             told: None,
         };
         library.begin_run();
@@ -90,24 +98,33 @@ impl Library {
     pub(crate) fn begin_run(&mut self) {
         let slot = new_name();
         (self.stamp, self.last, self.told) = (Stamp { slot, id: None }, None, None);
-    }
-
-    /// Gives the run a name among the recent runs, although the reader has not edited it.
-    pub(crate) fn name_run(&mut self) {
-        self.stamp.id.get_or_insert_with(new_name);
+        self.has_acted = false;
     }
 
     /// From now on, a stored run is stored again. `text` is how it was found, and `slot` is where, unless that is to be a new one.
     pub(crate) fn continue_run(&mut self, slot: Option<String>, text: &str, mut record: Record) {
         let (slot, id) = (slot.unwrap_or_else(new_name), record.head.id.clone());
+        self.has_acted = record.has_acted();
         // The next change is stored again, and tells the reader of a refusal.
-        let _ = self.tab.set(&slot, text);
-        record.head.saved = 0;
+        let _ = put(&mut self.tab, &slot, text, self.has_acted);
+        (record.head.saved, record.head.acted) = (0, Some(self.has_acted));
         (self.stamp, self.last) = (Stamp { slot, id }, Some(record));
     }
 
-    /// Stores the run that is shown, and lists it once the reader has edited it. Returns what the reader has yet to be told.
-    pub(crate) fn store(&mut self, mut record: Record, is_edited: bool) -> Option<Notice> {
+    /// From now on, the run of a file or an example is stored. Its name and its acts are not this reader's.
+    pub(crate) fn view_run(&mut self, mut record: Record) {
+        (record.head.id, record.head.acted, record.head.saved) = (None, Some(false), now());
+        self.continue_run(None, &record.text(), record);
+    }
+
+    /// Stores the run that is shown. It is listed once the reader has acted or typed its logs, or else when it `is_left`.
+    /// Returns what the reader has yet to be told.
+    pub(crate) fn store(
+        &mut self,
+        mut record: Record,
+        has_typed_logs: bool,
+        is_left: bool,
+    ) -> Option<Notice> {
         let listed = self.stamp.id.as_ref().and_then(|id| self.shared.get(id));
         let has_new_acts = |later: &Record| {
             self.last
@@ -118,28 +135,32 @@ impl Library {
         let is_taken = listed
             .as_ref()
             .is_some_and(|text| record::read(text).ok().as_ref().is_none_or(has_new_acts));
-        let is_new = is_edited && has_new_acts(&record) && (is_taken || self.stamp.id.is_none());
+        let acts = record.run.is_edited() && has_new_acts(&record);
+        self.has_acted |= acts || has_typed_logs;
+        let is_listed = self.has_acted || is_left;
+        let is_new = acts && is_taken || is_listed && self.stamp.id.is_none();
         if is_new {
             self.stamp.id = Some(new_name());
+            if !self.has_acted {
+                self.unlist_earlier_view(&record);
+            }
         }
         record.head.id.clone_from(&self.stamp.id);
-        let id = self
-            .stamp
-            .id
-            .as_ref()
-            .filter(|_| is_new || is_edited && !is_taken);
+        record.head.acted = Some(self.has_acted);
+        let id = (self.stamp.id.as_ref()).filter(|_| is_new || is_listed && !is_taken);
         if self.last.as_ref() == Some(&record) && (id.is_none() || listed.is_some()) {
             return None;
         }
         self.last = Some(record.clone());
         record.head.saved = now();
         let text = record.text();
-        if put(&mut self.tab, &self.stamp.slot, &text).is_err() {
+        if put(&mut self.tab, &self.stamp.slot, &text, self.has_acted).is_err() {
             // After a reload, an older text here would go before the one among the recent runs.
             self.tab.remove(&self.stamp.slot);
             self.tab.remember(&self.stamp.slot, &text);
         }
-        let (title, advice) = match put(&mut self.shared, id?, &text) {
+        let (title, advice) = match put(&mut self.shared, id?, &text, self.has_acted) {
+            _ if !self.has_acted => return None,
             Ok(0) => return None,
             Ok(1) => (
                 "Your oldest run was removed to make room for this one.".to_owned(),
@@ -156,6 +177,21 @@ impl Library {
             "{advice}, choose “Save as a file” under “My runs”."
         )];
         Some(Notice { title, errors })
+    }
+
+    /// A link that is viewed twice needs only one entry.
+    fn unlist_earlier_view(&mut self, record: &Record) {
+        let is_same = |other: Record| {
+            !other.has_acted()
+                && other.run.source() == record.run.source()
+                && other.run.has_same_acts(&record.run)
+                && other.head.last == record.head.last
+        };
+        for (id, text) in self.shared.all() {
+            if record::read(&text).is_ok_and(is_same) {
+                self.shared.remove(&id);
+            }
+        }
     }
 
     /// The text of the run that the tab's history names.
@@ -183,10 +219,17 @@ impl Library {
 
     /// The recent runs, the latest first.
     pub(crate) fn entries(&self) -> Vec<Entry> {
-        let entry = |(id, text): (String, String)| Entry {
-            head: record::read(&text),
-            is_current: self.stamp.id.as_ref() == Some(&id),
-            id,
+        let entry = |(id, text): (String, String)| {
+            let record = record::read::<Record>(&text);
+            Entry {
+                subject: record.as_ref().ok().and_then(Record::subject),
+                head: record.map(|record| Head {
+                    acted: Some(record.has_acted()),
+                    ..record.head
+                }),
+                is_current: self.stamp.id.as_ref() == Some(&id),
+                id,
+            }
         };
         let mut entries: Vec<_> = self.shared.all().into_iter().map(entry).collect();
         entries.sort_by_key(|entry| entry.head.as_ref().map_or(0, |head| head.saved));
@@ -203,37 +246,4 @@ impl Library {
             }
         }
     }
-}
-
-/// Stores a text, and then removes the oldest runs beyond the limits. Returns how many went, or why the text is only in memory.
-fn put(store: &mut Store, name: &str, text: &str) -> Result<usize, &'static str> {
-    if text.len() > MAX_RUN_BYTES {
-        store.remember(name, text);
-        return Err("its scripts have more than 1 MB");
-    }
-    store.set(name, text).map_err(|refusal| match refusal {
-        Refusal::Denied => "the browser does not let this page store anything",
-        Refusal::Full => "the browser's storage is full",
-    })?;
-    let mut others = Vec::new();
-    for (other, stored) in store
-        .stored()
-        .into_iter()
-        .filter(|(other, _)| other != name)
-    {
-        match record::read::<Head>(&stored) {
-            Err(Unreadable::Later(_)) => {}
-            head => others.push((head.map_or(0, |head| head.saved), stored.len(), other)),
-        }
-    }
-    others.sort_unstable();
-    let (mut bytes, mut removed) = (text.len(), 0);
-    for (place, (_, length, other)) in others.into_iter().rev().enumerate() {
-        bytes += length;
-        if place + 1 >= MAX_RUNS || bytes > MAX_STORE_BYTES {
-            store.remove(&other);
-            removed += 1;
-        }
-    }
-    Ok(removed)
 }

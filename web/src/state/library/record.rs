@@ -1,7 +1,7 @@
 //! A run as it is stored, in the browser and in the last line of a file. `docs/reference/stored-runs.md` describes the format.
 
 use quorumscope_core::history::Archive;
-use quorumscope_core::script::{self, Protocol, link};
+use quorumscope_core::script::{self, Protocol, Step, link};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -28,6 +28,9 @@ pub(crate) struct Head {
     pub(crate) commands: usize,
     pub(crate) last: Option<String>,
     pub(crate) branches: usize,
+    /// Whether the reader has acted in the run, or has typed its logs. Records of release 0.1.6 and earlier do not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) acted: Option<bool>,
 }
 
 impl Head {
@@ -90,6 +93,21 @@ pub(crate) fn read<T: DeserializeOwned>(text: &str) -> Result<T, Unreadable> {
 impl Record {
     pub(crate) fn text(&self) -> String {
         serde_json::to_string(self).expect("a record holds only texts, numbers and lists")
+    }
+
+    /// [`Head::acted`]. The given logs of an older record may have been typed, so they count.
+    pub(crate) fn has_acted(&self) -> bool {
+        let has_logs = || self.run.source().contains("\ngiven ");
+        (self.head.acted).unwrap_or_else(|| self.run.is_edited() || has_logs())
+    }
+
+    /// The title of the run's script, or else its first question.
+    pub(crate) fn subject(&self) -> Option<String> {
+        let mut steps = script::parse(self.run.source()).ok()?.steps.into_iter();
+        steps.find_map(|step| match step.value {
+            Step::Title(text) | Step::Ask { question: text, .. } => Some(text),
+            _ => None,
+        })
     }
 
     /// The comment that ends a file. It repeats the file's script, so that an edit of that script is noticed.

@@ -1,14 +1,19 @@
 //! The run as the reader's document: it is stored when it changes, and before another takes its place.
 
-use quorumscope_core::script::{Setting, Step};
+#[cfg(test)]
+mod tests;
+
+use quorumscope_core::history::Player;
+use quorumscope_core::script::{self, Setting, Step};
+use quorumscope_core::time::Time;
 
 use super::opening::Opening;
 use super::{Model, Notice};
-use crate::state::draft::Draft;
+use crate::state::draft::{Draft, modernize};
 use crate::state::library::record::{Head, Record, VERSION, Watching};
 use crate::state::library::{Entry, Library, MAX_RUN_BYTES};
 use crate::state::pane::Pane;
-use crate::state::scenarios::{PLAIN, SCENARIOS};
+use crate::state::scenarios::{self, PLAIN, SCENARIOS};
 
 /// What a laboratory needs to keep its runs.
 pub(crate) struct Keeping {
@@ -69,14 +74,40 @@ impl Model {
         !self.is_scenario() && (self.player.has_question() || self.player.lesson().is_some())
     }
 
-    /// Whether the run starts from logs that the reader has typed.
-    fn has_own_logs(&self) -> bool {
+    /// Whether the list of scenarios can open the run again.
+    fn is_built_in(&self) -> bool {
         let title = self.keeping.as_ref().and_then(|keeping| keeping.scenario);
+        title.and_then(scenarios::titled).is_some()
+    }
+
+    fn has_given_logs(&self) -> bool {
         let mut settings = self.player.header().settings.iter();
         settings.any(|setting| matches!(setting, Setting::Given(_)))
-            && !SCENARIOS
-                .iter()
-                .any(|known| Some(known.title) == title && known.title != PLAIN)
+    }
+
+    /// Whether the script is more than a cluster's settings. A disaster may need only its changed rule and its seed.
+    fn has_own_script(&self) -> bool {
+        let (player, title) = (
+            &self.player,
+            self.keeping.as_ref().and_then(|it| it.scenario),
+        );
+        let has_changed_rule = self.lacks_a_rule() || player.header().variant().is_some();
+        let may_be_disaster = has_changed_rule && title.is_none() && player.end() > Time::ZERO;
+        player.progress().1 > 0 || self.has_given_logs() || may_be_disaster
+    }
+
+    /// Whether the run starts from logs that the reader has typed. The editor gives its run a title, unlike a link or a file.
+    fn has_typed_logs(&self) -> bool {
+        self.has_given_logs() && self.is_scenario() && !self.is_built_in()
+    }
+
+    /// Goes on with a copy of this run in which an example has set its scene. The reader has not acted in it yet.
+    pub(crate) fn show_example(&mut self, player: Player) {
+        self.player = player;
+        let record = self.record();
+        if let Some(keeping) = &mut self.keeping {
+            keeping.library.view_run(record);
+        }
     }
 
     fn record(&self) -> Record {
@@ -111,21 +142,24 @@ impl Model {
 
     /// Stores the run if it has changed.
     pub(crate) fn store(&mut self) {
-        self.store_as(self.player.is_edited());
+        self.store_as(false);
     }
 
-    fn store_as(&mut self, is_listed: bool) {
+    fn store_as(&mut self, is_left: bool) {
         let Some(keeping) = self.keeping.as_ref().filter(|_| self.set_aside.is_none()) else {
             return;
         };
         // While a run is being opened, an untouched run only holds its place on the screen.
         let is_placeholder = keeping.opening.is_some() || keeping.is_replaced;
+        let has_typed_logs = self.has_typed_logs();
+        let is_listed = is_left || has_typed_logs || self.player.is_edited();
         if !is_listed && (is_placeholder || !keeping.library.stores) {
             return;
         }
         let record = self.record();
-        let keeping = self.keeping.as_mut();
-        if let Some(notice) = keeping.and_then(|keeping| keeping.library.store(record, is_listed)) {
+        if let Some(keeping) = &mut self.keeping
+            && let Some(notice) = keeping.library.store(record, has_typed_logs, is_left)
+        {
             self.notify(notice);
         }
     }
@@ -135,13 +169,9 @@ impl Model {
         if !crate::FULL {
             return None;
         }
-        // The address is about to lose the link, so My runs becomes the only way back to a question or to typed logs.
-        let leaves_words =
-            (self.has_own_words() || self.has_own_logs()) && self.player.source() != next_source;
-        if leaves_words {
-            self.keeping.as_mut()?.library.name_run();
-        }
-        self.store_as(leaves_words || self.player.is_edited());
+        // The address is about to lose the link, so My runs becomes the only way back to its script.
+        let leaves_script = self.has_own_script() && self.player.source() != next_source;
+        self.store_as((leaves_script || self.player.is_edited()) && !self.is_built_in());
         let mut keeping = self.keeping.take()?;
         keeping.library.begin_run();
         (keeping.opening, keeping.is_replaced, keeping.is_addressed) = (None, false, false);
@@ -182,6 +212,23 @@ impl Model {
         script + &trailer
     }
 
+    /// The script of a new run, without what only the release of this run needs. A script with steps repeats an old run,
+    /// and stays as it is.
+    pub(crate) fn without_inherited(&self, text: &str) -> String {
+        match script::parse(text) {
+            Ok(mut script) if script.steps.is_empty() && self.has_behaviour_14() => {
+                modernize(&mut script.header);
+                script.to_string()
+            }
+            _ => text.to_owned(),
+        }
+    }
+
+    /// Whether the run has the setting that recordings of release 0.1.5 and earlier imply.
+    pub(crate) fn has_behaviour_14(&self) -> bool {
+        (self.player.header().settings).contains(&Setting::Behaviour14(true))
+    }
+
     /// Starts over with empty logs. The settings and the picture stay, except those that a scenario has brought.
     pub(crate) fn new_run(&mut self) {
         let mut settings = Draft::of(&self.script());
@@ -205,7 +252,10 @@ impl Model {
             }
             pane = None;
         }
-        if self.load(&settings.script(), &[]).is_ok() {
+        if self
+            .load(&self.without_inherited(&settings.script()), &[])
+            .is_ok()
+        {
             self.mark_fresh(Some(PLAIN), false);
             if let Some(keeping) = &mut self.keeping {
                 keeping.pane = pane.filter(|word| word != Pane::Sweep.word());

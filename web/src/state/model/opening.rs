@@ -7,6 +7,9 @@ use quorumscope_core::script::Protocol;
 
 use super::keeping::notice;
 use super::{Model, Notice};
+#[cfg(test)]
+use crate::browser::fake::clock;
+#[cfg(not(test))]
 use crate::browser::frames::clock;
 use crate::state::library::record::{self, Record, Unreadable};
 use crate::state::library::{Library, Stamp};
@@ -215,7 +218,7 @@ impl Model {
         self.notices.extend(opening.notice);
     }
 
-    fn show_record(&mut self, restorer: Restorer, mut record: Record, from: Origin) {
+    fn show_record(&mut self, restorer: Restorer, record: Record, from: Origin) {
         let (player, differences) = restorer.finish();
         let mut model = Self::open(record.run.source(), &[]);
         // A lesson can start again from its first words.
@@ -234,19 +237,18 @@ impl Model {
         let is_addressed = matches!(from, Origin::History { .. });
         self.mark_fresh(scenario.map(|scenario| scenario.title), is_addressed);
         let (slot, text, protocol) = match from {
-            Origin::History { slot, text } => (Some(slot), text, None),
-            Origin::List(text) => (None, text, None),
-            Origin::System(protocol, text) => (None, text, Some(protocol)),
-            // A file's run is listed once this reader has edited it, and never under a name that the file brings.
-            Origin::File => {
-                record.head.id = None;
-                (None, record.text(), None)
-            }
+            Origin::History { slot, text } => (Some(slot), Some(text), None),
+            Origin::List(text) => (None, Some(text), None),
+            Origin::System(protocol, text) => (None, Some(text), Some(protocol)),
+            Origin::File => (None, None, None),
         };
         if let Some(keeping) = &mut self.keeping {
             // A run without a chosen pane was stored in the servers' view.
             keeping.pane = Some(record.pane.clone().unwrap_or_default());
-            keeping.library.continue_run(slot, &text, record);
+            match text {
+                Some(text) => keeping.library.continue_run(slot, &text, record),
+                None => keeping.library.view_run(record),
+            }
         }
         if let Some(protocol) = protocol {
             self.cross(protocol);

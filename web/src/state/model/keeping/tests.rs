@@ -1,0 +1,239 @@
+use std::collections::BTreeSet;
+
+use quorumscope_core::random::{Bits, Random, Stream};
+use quorumscope_core::script::Protocol;
+
+use super::*;
+use crate::browser::fake::{Storage, WINDOW, Window};
+use crate::state::library::MAX_RUNS;
+
+const BLANK: &str = "servers 1\n";
+
+/// A tab with its laboratory. Its methods call the model as the page does.
+struct Tab {
+    window: Window,
+    model: Model,
+}
+
+impl Tab {
+    fn open(local: &Storage) -> Self {
+        Self::load(Window {
+            local: local.clone(),
+            session: Storage::default(),
+        })
+    }
+
+    fn load(window: Window) -> Self {
+        WINDOW.set(window.clone());
+        let mut model = Model::open(BLANK, &[]);
+        model.keep_runs(true);
+        Self { window, model }
+    }
+
+    fn reload(&mut self) {
+        self.model.store();
+        let stamp = self.model.keeping.as_ref().unwrap().library.stamp.clone();
+        *self = Self::load(self.window.clone());
+        self.model.resume(stamp, false);
+    }
+
+    fn show(&mut self, script: &str, title: Option<&'static str>) {
+        self.model.load(script, &[]).unwrap();
+        self.model.mark_fresh(title, false);
+    }
+
+    fn follow_link(&mut self, script: &str) {
+        self.show(script, None);
+        self.model.let_undo_recording();
+        self.model.meet(None);
+    }
+
+    fn show_example(&mut self, seed: usize) {
+        self.show(&format!("servers 1\nseed {seed}\n"), Some(PLAIN));
+        let mut scene = self.model.player.clone();
+        scene.run("client A create /scene").unwrap();
+        self.model.show_example(scene);
+    }
+
+    /// Acts in a way that the stored text shows.
+    fn act(&mut self, number: usize) {
+        let line = format!("client B create /mine-{number}-");
+        self.model.run(&line).unwrap();
+        self.model.store();
+    }
+
+    fn titles(&mut self) -> Vec<Option<String>> {
+        let entries = self.model.recent_runs().into_iter();
+        entries.map(|entry| entry.subject).collect()
+    }
+}
+
+fn question(number: usize) -> String {
+    format!("servers 1\nask \"Q{number}?\" choice \"Yes\" right choice \"No\" wrong\nwait 1ms\n")
+}
+
+/// The stored texts with an act of [`Tab::act`], by their keys.
+fn own_runs(storage: &Storage) -> Vec<(String, String)> {
+    let items = storage.items.borrow().clone().into_iter();
+    items.filter(|(_, text)| text.contains("/mine-")).collect()
+}
+
+/// Opens a run in one of the ways that the laboratory has, without acting in it.
+fn look(tab: &mut Tab, number: usize, draw: &mut impl FnMut(usize) -> usize) {
+    let recording = format!("servers 1\nseed {number}\nat 1ms crash S1\nend 2ms\n");
+    match draw(12) {
+        0 => tab.follow_link(&recording),
+        1 | 2 => tab.follow_link(&question(number)),
+        3 => tab.model.answer(0),
+        4 => tab
+            .model
+            .open_file("run", &format!("given S1 log 1:x={number}\n")),
+        5 => {
+            let mut friend = Model::open(&recording, &[]);
+            friend.run("client A create /theirs").unwrap();
+            tab.model.open_file("run", &friend.file());
+        }
+        6 => {
+            let scenario = SCENARIOS.iter().find(|it| it.file == "first-election");
+            tab.show(scenario.unwrap().script, scenario.map(|it| it.title));
+        }
+        7 => tab.show_example(number),
+        8 => {
+            // What if… loads a changed cluster, and then the run that it has found.
+            tab.show("servers 1\noff persist_vote\n", None);
+            tab.show(&format!("off persist_vote\n{recording}"), None);
+        }
+        9 => tab.model.new_run(),
+        10 => {
+            let entries = tab.model.recent_runs();
+            if !entries.is_empty() {
+                tab.model.open_recent(&entries[draw(entries.len())].id);
+            }
+        }
+        _ => tab.reload(),
+    }
+    tab.model.store();
+}
+
+#[test]
+fn no_sequence_of_viewed_runs_displaces_a_run_with_acts() {
+    for (seed, quota) in [(1, None), (2, Some(12_000)), (3, Some(30_000))] {
+        let mut random = Random::new(seed, Stream::Workload);
+        let mut draw = |bound: usize| Bits(random.draw()).below(bound as u64) as usize;
+        let local = Storage {
+            quota,
+            ..Storage::default()
+        };
+        let mut tabs = [Tab::open(&local), Tab::open(&local)];
+        let keys = || -> BTreeSet<_> { own_runs(&local).into_iter().map(|(key, _)| key).collect() };
+        for step in 0..130 {
+            let (tab, before) = (&mut tabs[draw(2)], keys());
+            if draw(4) == 0 {
+                tab.act(step);
+                let own = own_runs(&local);
+                let bytes: usize = own.iter().map(|(_, text)| text.len()).sum();
+                let is_full = quota
+                    .is_some_and(|quota| bytes + tab.model.record().text().len() + 100 > quota);
+                let is_stored = own
+                    .iter()
+                    .any(|(_, text)| text.contains(&format!("/mine-{step}-")));
+                assert!(is_stored || is_full, "seed {seed}, step {step}");
+            } else {
+                look(tab, step, &mut draw);
+            }
+            // An own run goes only for the twenty-first, which may also come back from a tab's own storage.
+            let after = keys();
+            let has_made_room = after.len() == MAX_RUNS && !after.is_subset(&before);
+            assert!(
+                before.is_subset(&after) || has_made_room,
+                "seed {seed}, step {step}"
+            );
+            assert!(local.items.borrow().len() <= 2 * MAX_RUNS);
+        }
+        assert!(keys().len() >= 8, "seed {seed}");
+    }
+}
+
+#[test]
+fn an_own_run_outlasts_21_questions_or_examples_and_the_list_shows_each_question() {
+    let local = Storage::default();
+    let mut tab = Tab::open(&local);
+    tab.act(0);
+    (0..=MAX_RUNS).for_each(|number| tab.show_example(number));
+    for number in (0..=MAX_RUNS).chain([5, 0]) {
+        tab.follow_link(&question(number));
+        assert_eq!(tab.model.notices(), []);
+    }
+    let titles = tab.titles();
+    assert_eq!(titles[..2], [Some("Q5?".into()), Some("Q20?".into())]);
+    assert_eq!(titles.iter().collect::<BTreeSet<_>>().len(), MAX_RUNS + 1);
+    assert_eq!(own_runs(&local).len(), 1);
+    assert_eq!(own_runs(&tab.window.session).len(), 1);
+}
+
+#[test]
+fn large_questions_displace_only_each_other() {
+    let local = Storage::default();
+    let mut tab = Tab::open(&local);
+    tab.act(0);
+    for number in 0..4 {
+        tab.follow_link(&format!("{}# {}\n", question(number), "x".repeat(700_000)));
+    }
+    assert_eq!(tab.titles(), [Some("Q2?".into()), None]);
+}
+
+#[test]
+fn typed_logs_are_listed_at_once_and_outlast_viewed_runs() {
+    let mut tab = Tab::open(&Storage::default());
+    tab.show("servers 1\ngiven S1 log 1:typed=1\n", Some("A given state"));
+    assert_eq!(tab.titles().len(), 1);
+    tab.reload();
+    (0..=MAX_RUNS + 1).for_each(|number| tab.follow_link(&question(number)));
+    let oldest = tab.model.recent_runs().pop().unwrap();
+    tab.model.open_recent(&oldest.id);
+    assert!(tab.model.source().contains("typed"));
+}
+
+#[test]
+fn a_recording_that_is_left_can_be_opened_again() {
+    let mut tab = Tab::open(&Storage::default());
+    tab.follow_link("servers 1\nat 1ms crash S1\nend 2ms\n");
+    let script = tab.model.script();
+    tab.model.new_run();
+    let id = tab.model.recent_runs().remove(0).id;
+    tab.model.open_recent(&id);
+    assert_eq!(tab.model.script(), script);
+}
+
+#[test]
+fn the_records_of_release_0_1_6_are_told_apart_by_their_acts() {
+    let stored = quorumscope_tests::released::read("416c1da8/browser/localStorage-runs.json");
+    let local = Storage::default();
+    local.items.replace(serde_json::from_str(&stored).unwrap());
+    let entries = Tab::open(&local).model.recent_runs().into_iter();
+    let kinds = entries.map(|entry| (entry.head.unwrap().acted.unwrap(), entry.subject.is_some()));
+    let expected = [(false, true), (true, false), (true, false), (true, false)];
+    assert_eq!(kinds.collect::<Vec<_>>(), expected);
+}
+
+#[test]
+fn a_new_run_drops_the_behaviour_of_an_old_link_and_the_link_keeps_it() {
+    for protocol in [Protocol::Raft, Protocol::Zab] {
+        let mut tab = Tab::open(&Storage::default());
+        let link =
+            format!("protocol {protocol}\nservers 3\nbehaviour 14\nat 1ms crash S1\nend 2ms\n");
+        tab.follow_link(&link);
+        tab.model.cross(Protocol::Zab);
+        let script = tab.model.script();
+        assert_eq!(tab.model.without_inherited(&script), script);
+        tab.model.new_run();
+        assert!(!tab.model.script().contains("behaviour-14"));
+        assert!(tab.model.script().contains("protocol zab\nservers 3"));
+        let chosen = "set behaviour-14 on\n";
+        assert_eq!(tab.model.without_inherited(chosen), chosen);
+
+        let id = tab.model.recent_runs().remove(0).id;
+        tab.model.open_recent(&id);
+        assert!(tab.model.script().contains("set behaviour-14 on"));
+    }
+}
