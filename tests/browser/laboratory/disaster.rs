@@ -121,6 +121,29 @@ fn what_if_finds_a_run_marks_the_deviation_and_passes_it_on_as_a_question() {
 }
 
 #[test]
+fn the_result_of_a_switch_names_its_rule_and_outlasts_its_steps() {
+    let page = Page::still();
+    page.push("Scenarios");
+    page.click("dialog [data-what-if]");
+    page.see("dialog.what-if");
+    page.eval("$('[data-change=majority_quorum]').click()");
+    page.click("dialog .primary:enabled");
+    page.see(".disaster .account");
+    page.reads("[data-rule-off]", "not the real Raft: half of the servers");
+    let found = page.view();
+    page.click(&page.named(".disaster button", "Close"));
+    page.wait_until("!$('.account')");
+    assert_eq!(page.view(), found);
+
+    page.pick("runs-menu", "Start a new run");
+    page.see(".lamps[data-holds=true]");
+    page.click(".runs-menu > summary");
+    page.click("[data-recent]");
+    page.see(".lamps[data-holds=false]");
+    assert_eq!(page.view()["time"], found["time"]);
+}
+
+#[test]
 fn a_variant_without_a_disaster_can_be_run() {
     let page = Page::still();
     page.push("Scenarios");

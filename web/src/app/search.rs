@@ -7,6 +7,7 @@ use yew::platform::{spawn_local, time::sleep};
 use super::root::{App, Msg};
 use super::shell::Shell;
 use crate::browser::frames::clock;
+use crate::input::face::Face;
 use crate::state::action::Action;
 use crate::state::desk::Dialog;
 use crate::state::disaster::{self, Wish};
@@ -74,7 +75,10 @@ impl App {
             }
             Action::Disaster(Wish::Find) => outcome = find(shell, model),
             Action::Disaster(Wish::Stop) if let Some(disaster) = model.disaster.take() => {
-                disaster.end(model);
+                // A figure's text speaks of the author's run. In the laboratory, the found run is the reader's to explore.
+                if self.desk.face != Face::Laboratory {
+                    disaster.end(model);
+                }
             }
             Action::Disaster(Wish::Play { has_rule })
                 if let Some(mut found) = model.disaster.take() =>
