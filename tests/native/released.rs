@@ -6,17 +6,31 @@ use quorumscope_core::script::{link, parse_duration};
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::digest_of;
 use quorumscope_tests::released::{
-    assert_state, assert_view, links, questions, read, read_json, release_folder, runs, scripts,
+    CORRECTED, assert_state, assert_view, links, questions, read, read_json, release_folder, runs,
+    scripts,
 };
 use serde_json::json;
 
 fn replayed(script: &str) -> Player {
     let mut player = Player::open(script).unwrap();
-    // A recording may end at its violation, and its digest is compared after that.
-    if run_to_end(&mut player, None, |_| {}) == Finished::Violated {
-        run_to_end(&mut player, None, |_| {});
-    }
+    // A recording may end at or after a violation, and its digest is compared after that.
+    while run_to_end(&mut player, None, |_| {}) == Finished::Violated {}
     player
+}
+
+#[test]
+fn a_corrected_sample_runs_to_its_end_and_says_that_it_has_changed() {
+    for name in CORRECTED {
+        let mut player = Player::open(&read(&format!("{name}.scope"))).unwrap();
+        while run_to_end(&mut player, None, |_| {}) == Finished::Violated {}
+        assert_eq!(player.now(), Time::from_micros(810_177), "{name}");
+        assert_eq!((player.commands_done(), player.failures().len()), (3, 0));
+        assert_eq!(player.replay(), Some(Replay::Changed), "{name}");
+        let notice = player.release_notice().unwrap();
+        assert!(notice.contains("recorded with release 0.1.6"), "{notice}");
+        let violations = player.whole_view().view.violations;
+        assert_eq!(violations[0].invariant, "leader_completeness");
+    }
 }
 
 #[test]
@@ -26,6 +40,9 @@ fn released_links_replay_to_their_state() {
         let mut parts = url.trim().split_once("#run=").unwrap().1.split("&at=");
         let script = link::decode(parts.next().unwrap()).unwrap();
         assert_eq!(script, read(&format!("{name}.scope")));
+        if CORRECTED.contains(&name.as_str()) {
+            continue;
+        }
         let mut player = replayed(&script);
         assert_eq!(
             (player.replay(), player.release_notice()),
@@ -82,8 +99,10 @@ fn shared_questions_keep_their_words_their_instant_and_their_verdict() {
         assert_view(&name, &json!(player.whole_view()), &state["shown"]);
         assert!(player.answer(0), "{name}");
         run_to_end(&mut player, None, |_| {});
-        assert_view(&name, &json!(player.whole_view()), &state["end"]);
-        assert_eq!(player.replay(), Some(Replay::Same), "{name}");
+        if !CORRECTED.contains(&name.as_str()) {
+            assert_view(&name, &json!(player.whole_view()), &state["end"]);
+            assert_eq!(player.replay(), Some(Replay::Same), "{name}");
+        }
 
         let quiz = player.quiz().unwrap();
         let verdict = quiz.verdict.unwrap();

@@ -5,6 +5,13 @@ use std::path::PathBuf;
 
 use serde_json::Value;
 
+/// The samples that meet a fault which has been corrected since. They open whole, and a notice says that they end in
+/// another state. In both, a follower kept a committed entry that `last-term-only` lets its leader overwrite.
+pub const CORRECTED: [&str; 2] = [
+    "416c1da8/links/06-what-if-result",
+    "416c1da8/questions/01-what-if",
+];
+
 fn folder() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("released")
 }

@@ -105,7 +105,8 @@ use variant::deviation::Deviations;
 /// - nothing has left that relies on term, vote or entries which the disk has not confirmed: it
 ///   waits in `held`;
 /// - the durable index is at or below the last index of the log;
-/// - base of the log ≤ last entry of the snapshot ≤ commit index ≤ last index of the log;
+/// - base of the log ≤ last entry of the snapshot ≤ commit index ≤ last index of the log, unless a changed
+///   rule has let a leader overwrite committed entries;
 /// - `transfers` names exactly the followers whose progress is that of a snapshot.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Replica<P: Payload> {

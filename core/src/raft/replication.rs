@@ -115,6 +115,7 @@ impl<P: Payload> Replica<P> {
         self.notes.step(|| Check::SendHeartbeats);
         self.begin_round(turn.now);
         let has_entries = self.unsent.0.take().is_some();
+        let must_resend = self.variant_needs_entries_to_probe();
         for position in 0..self.followers() {
             if let Some(progress) = self.follower(position) {
                 let mut prev = progress.heartbeat_prev();
@@ -122,9 +123,14 @@ impl<P: Payload> Replica<P> {
                 if progress.pacer.is_link_busy(turn.now, &settings) {
                     prev = progress.round_prev();
                 }
+                // Figure 2 sends overdue entries again. To ask for them by a heartbeat is sound only with the check.
+                let resends = must_resend && prev > progress.round_prev();
+                if resends {
+                    progress.probe_from(progress.match_index().next());
+                }
                 // Entries that have waited for this heartbeat take its place, where the follower's window has room.
                 let outputs = turn.out.len();
-                if has_entries {
+                if has_entries || resends {
                     self.replicate_to(position, turn.now, turn.out);
                 }
                 if turn.out.len() == outputs {
@@ -251,14 +257,9 @@ impl<P: Payload> Replica<P> {
             } => {
                 self.notes.check(false, || Check::Succeeded);
                 let hint = LogPosition { term, index };
-                self.rejected(
-                    position,
-                    prev_index,
-                    hint,
-                    heartbeat.then_some(round),
-                    now,
-                    out,
-                );
+                let is_probe = heartbeat || self.variant_needs_entries_to_probe();
+                let probe_round = is_probe.then_some(round);
+                self.rejected(position, prev_index, hint, probe_round, now, out);
             }
             AppendOutcome::StaleTerm => {
                 self.notes.check(false, || Check::Succeeded);
@@ -320,7 +321,7 @@ impl<P: Payload> Replica<P> {
         position: usize,
         prev_index: Index,
         hint: LogPosition,
-        heartbeat_round: Option<u64>,
+        probe_round: Option<u64>,
         now: Time,
         out: &mut Vec<Output<P>>,
     ) {
@@ -329,14 +330,14 @@ impl<P: Payload> Replica<P> {
         let Some((follower, progress)) = self.follower_at(position) else {
             return;
         };
-        if heartbeat_round.is_none()
+        if probe_round.is_none()
             && let Some(bytes) = progress.bytes_through_message_after(prev_index)
         {
             progress.pacer.on_burst_rejected(bytes, now, &settings);
         }
         let had = progress.match_index();
         // A rejection can be overtaken by the confirmation of the very entries that it misses.
-        let is_later = heartbeat_round > Some(progress.matched_in_round.0);
+        let is_later = probe_round > Some(progress.matched_in_round.0);
         let nack = progress.rejected(prev_index, agree, is_later);
         let next = progress.next_index();
         self.notes

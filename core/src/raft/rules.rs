@@ -13,6 +13,20 @@ impl Rules {
             Quorum::Half
         }
     }
+
+    /// Whether all rules hold that keep a committed entry in the log. The others concern only what clients see.
+    pub(super) fn protect_the_log(&self) -> bool {
+        let rules = Self {
+            deduplicate: true,
+            read_after_own_term_commit: true,
+            read_fresh_acks: true,
+            read_waits_for_apply: true,
+            lease_bounds_drift: true,
+            sticky_voters_under_lease: true,
+            ..*self
+        };
+        rules == Self::default()
+    }
 }
 
 rules! {

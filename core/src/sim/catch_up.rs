@@ -1,8 +1,11 @@
 //! What an onlooker remembers of Raft's logs, to tell when a follower catches up and when a deleted write returns.
 
+use std::ops::RangeInclusive;
+
 use super::diagnosis::Finding;
+use super::fate::Decision;
 use super::network::in_flight::{Death, Tag};
-use super::{Fact, World};
+use super::{DirectWrite, Fact, World};
 use crate::concern::CallKey;
 use crate::ids::{Endpoint, ServerId};
 use crate::raft::{Content, Index, RaftFact, Role, Term, Variant};
@@ -132,6 +135,23 @@ impl World {
             }
         }
         deleted.drain(..deleted.len().saturating_sub(MAX_DELETED));
+    }
+
+    /// The committed direct writes among the entries that a server has just deleted. Its disk still has them.
+    pub(crate) fn deleted_committed_writes(
+        &self,
+        server: ServerId,
+        indexes: RangeInclusive<u64>,
+    ) -> Vec<DirectWrite> {
+        let disk = self.nodes[server.position()].disk.image().raft();
+        let writes = indexes.filter_map(|index| {
+            let Content::Command(command) = &disk?.log.get(Index::new(index))?.content else {
+                return None;
+            };
+            self.direct_write(command.call()?.direct_number()?).copied()
+        });
+        let committed = writes.filter(|write| write.decision == Some(Decision::Committed));
+        committed.collect()
     }
 
     /// The writes that a server has lately deleted after index `kept`, each with the term of its entry.

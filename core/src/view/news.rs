@@ -84,6 +84,8 @@ pub(crate) struct Cut {
     pub(crate) last: u64,
     /// The uncommitted direct writes among the deleted entries.
     pub(crate) writes: Vec<DirectWrite>,
+    /// The committed direct writes among them. Only a broken rule of Raft lets a server delete those.
+    pub(crate) committed: Vec<DirectWrite>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -243,6 +245,13 @@ fn objections(candidate: ServerId, voters: &[(Objection, Endpoint)]) -> String {
 
 impl Cut {
     fn clauses(&self, record: &Record) -> (String, Option<String>) {
+        let who = List(record.who.as_slice());
+        if !self.committed.is_empty() {
+            let noun = verb(self.committed.len(), "write", "writes");
+            let values = direct::scattered_values(&self.committed);
+            let text = format!("{who} deletes the committed {noun} {values}");
+            return (text, record.fact.why());
+        }
         let why = match self.method {
             Method::AppendEntries if self.writes.iter().any(|write| write.is_given) => {
                 "its leader's log has something else there"
@@ -260,7 +269,6 @@ impl Cut {
             ),
             writes => direct::scattered_values(writes),
         };
-        let who = List(record.who.as_slice());
         (format!("{who} drops {dropped}"), Some(why.into()))
     }
 }

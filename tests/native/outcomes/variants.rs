@@ -52,3 +52,15 @@ fn a_write_that_a_wrong_election_can_still_commit_is_not_lost() {
         assert_told_once(&player, &["were committed as entries 1 and 2"]);
     }
 }
+
+#[test]
+fn a_follower_that_deletes_a_committed_write_says_so() {
+    for change in ["set variant last-term-only", "off up_to_date_vote"] {
+        let (player, _) = play(&format!(
+            "servers 3; set no-op off; {change}; given S1 log 1:x=1; given S2 S3 committed 2 log 1:x=1 1:x=2; timeout S1; \
+             until S1 leader; expect violated leader_completeness; request S1 x=9; until S2 entry 2 term 2 and S3 entry 2 term 2"
+        ));
+        let rows = ["S2", "S3"].map(|id| format!("{id} deletes the committed write x = 2."));
+        assert_told_once(&player, &[&rows[0], &rows[1]]);
+    }
+}

@@ -4,7 +4,8 @@ use super::{V0_1_6, assert_keeps, json, scratch};
 
 #[test]
 fn released_scenarios_run_as_they_did() {
-    V0_1_6.assert_changed_scenarios(110, &[], "0.1.6");
+    let corrected = ["scenarios/variant-longest-log-wins.scope"];
+    V0_1_6.assert_changed_scenarios(110, &corrected, "0.1.6");
 }
 
 #[test]
@@ -30,7 +31,11 @@ fn saved_figures_are_as_they_were() {
         "check course/sheet.md {pages} {} --against figures.json",
         scripts.join(" ")
     );
-    assert_eq!(V0_1_6.tool(&line).matches("ok  ").count(), 16);
+    let (_, out, _) = V0_1_6.call(&line, None);
+    let changed = out.lines().filter_map(|line| line.strip_prefix("failed  "));
+    // In this run, a follower kept a committed entry that `last-term-only` lets its leader overwrite.
+    assert_eq!(Vec::from_iter(changed), ["questions/01-what-if.scope"]);
+    assert_eq!(out.matches("ok  ").count(), 15, "{out}");
 }
 
 #[test]
@@ -56,10 +61,11 @@ fn a_share_of_a_search_merges_with_a_new_share() {
     let _ = std::fs::remove_file(&share);
     let fuzz = "fuzz --variant candidate-never-retries --no-op off --servers 3 --seeds 0..2 --duration 500ms \
                 --keep-going --partition 1/2 --resume";
-    for line in [fuzz, "merge fuzz/share-0.json"] {
-        let (code, out, err) = V0_1_6.call(line, Some(&share));
-        assert_eq!(code, 0, "{line}: {out}{err}");
-    }
+    // The followers of a variant no longer take correct Raft's shortcuts, so seed 1 is another run, which may get stuck.
+    let (verdict, ..) = V0_1_6.call(fuzz, Some(&share));
+    let (code, out, err) = V0_1_6.call("merge fuzz/share-0.json", Some(&share));
+    assert!(code < 2 && code == verdict, "{out}{err}");
+    assert!(out.contains("2 seeds in "), "{out}");
 }
 
 #[test]

@@ -56,6 +56,12 @@ impl Outcomes {
                 kept,
                 last,
                 writes,
+                committed: match method {
+                    Method::AppendEntries => {
+                        (scene.world).deleted_committed_writes(server, kept + 1..=last)
+                    }
+                    Method::Trunc | Method::Snap => Vec::new(),
+                },
             }))
         };
         let repair = match record.fact {

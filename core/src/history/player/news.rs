@@ -99,6 +99,7 @@ impl Player {
 pub(super) fn has_own_row(news: &News) -> bool {
     match &news.detail {
         Detail::Refused { .. } | Detail::NoLeader(..) | Detail::EpochEnded(..) => true,
+        Detail::Deleted(cut) if !cut.committed.is_empty() => true,
         // A given write has no request whose row could tell its loss.
         Detail::Deleted(cut) if cut.writes.iter().any(|write| write.is_given) => true,
         Detail::Deleted(cut) if cut.method == Method::Trunc => !cut.writes.is_empty(),

@@ -75,8 +75,9 @@ impl<P: Payload> Replica<P> {
     /// otherwise hear nothing, and take a majority that writes for one that is gone (§6.2 of the
     /// dissertation).
     fn acknowledged_at_once(&self, match_index: Index) -> Index {
-        if self.rules.sync_before_reply {
-            match_index.min(self.storage.durable_index())
+        let durable = self.storage.durable_index();
+        if self.rules.sync_before_reply && durable < self.log.last_index() {
+            match_index.min(durable)
         } else {
             match_index
         }
@@ -94,15 +95,15 @@ impl<P: Payload> Replica<P> {
     }
 
     fn take_entries(&mut self, offer: Offer<P>, out: &mut Vec<Output<P>>) -> AppendOutcome {
-        // A late message. What is committed is the same in every log, so it has nothing to say
-        // about it; and to look at it closer could only lead to deleting what must stay.
+        // A late message begins among entries that every leader has, so it needs no check.
         let (prev, commit) = (offer.prev.index, self.commit_index);
+        let is_late = prev < commit && prev < self.trusted_index();
         if self
             .notes
-            .exception(prev < commit, || Check::BeforeCommit { prev, commit })
+            .exception(is_late, || Check::BeforeCommit { prev, commit })
         {
             return AppendOutcome::Accepted {
-                match_index: self.commit_index,
+                match_index: self.trusted_index(),
             };
         }
         if let Some(refusal) = self.fails_consistency_check(&offer) {
@@ -126,11 +127,22 @@ impl<P: Payload> Replica<P> {
             entries.drain(..agreeing);
             self.append_from_leader(leader, entries, out);
         }
-        // Only a variant accepts a message that ends beyond the log.
-        let last_new = last_new.min(self.log.last_index());
-        self.learn_commit(leader, commit, last_new, out);
+        // Only a variant accepts a message that ends beyond the log, and a missing entry cannot be applied.
+        self.learn_commit(leader, commit, last_new.min(self.log.last_index()), out);
         AppendOutcome::Accepted {
             match_index: last_new,
+        }
+    }
+
+    /// The last entry that this server confirms to a leader without comparing it.
+    ///
+    /// Every leader has the committed entries (Raft §5.4.3), but that proof needs every rule. If a rule is changed,
+    /// the server compares all that Figure 2 compares. Only the entries in its snapshot cannot be compared.
+    pub(in crate::raft) fn trusted_index(&self) -> Index {
+        if self.settings.algorithm.variant.is_none() && self.rules.protect_the_log() {
+            self.commit_index
+        } else {
+            self.snapshot_index()
         }
     }
 
@@ -173,7 +185,8 @@ impl<P: Payload> Replica<P> {
         };
         tell(out, fact);
         let LogPosition { term, index } = offer.prev;
-        let hint = self.log.last_place_to_agree(index, term);
+        let hint =
+            (self.variant_hint(term)).unwrap_or_else(|| self.log.last_place_to_agree(index, term));
         AppendOutcome::Rejected {
             prev_index: index,
             hint_index: hint.index,

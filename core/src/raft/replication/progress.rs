@@ -420,7 +420,7 @@ impl Progress {
         }
     }
 
-    fn probe_from(&mut self, next: Index) {
+    pub(super) fn probe_from(&mut self, next: Index) {
         self.next_index = next.max(Index::new(1));
         self.mode = Mode::Probe { waiting: false };
     }

@@ -292,15 +292,16 @@ impl<P: Payload> Replica<P> {
         out: &mut Vec<Output<P>>,
     ) -> InstallOutcome {
         let last = chunk.snapshot.last;
-        // What is committed here is the same everywhere: an older snapshot has nothing to add.
-        let commit = self.commit_index;
+        // A snapshot of entries that every leader has adds nothing.
+        let (commit, trusted) = (self.commit_index, self.trusted_index());
         let check = || Check::SnapshotCommitted {
             last: last.index,
             commit,
         };
-        if self.notes.check(last.index <= commit, check) {
+        let is_doubted = trusted < last.index && last.index <= commit;
+        if !is_doubted && self.notes.check(last.index <= commit, check) {
             return InstallOutcome::Installed {
-                match_index: self.commit_index,
+                match_index: trusted,
             };
         }
         let is_in_log = self.log.term_at(last.index) == Some(last.term);
@@ -308,7 +309,9 @@ impl<P: Payload> Replica<P> {
             .notes
             .check(is_in_log, || Check::SnapshotInLog { last })
         {
-            self.keep_log_of(from, &chunk.snapshot, out);
+            if last.index > commit {
+                self.keep_log_of(from, &chunk.snapshot, out);
+            }
             return InstallOutcome::Installed {
                 match_index: last.index,
             };
@@ -408,7 +411,7 @@ impl<P: Payload> Replica<P> {
     ) {
         let last = snapshot.last;
         let had = self.log.last_position();
-        let token = self.storage.install(self.commit_index, last.index);
+        let token = self.storage.install(self.trusted_index(), last.index);
         self.log = Log::after(last);
         self.commit_index = last.index;
         self.partial = None;

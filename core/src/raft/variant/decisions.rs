@@ -1,10 +1,10 @@
-//! The changed rules. Each function has one caller, beside the correct rule, and does nothing in correct Raft.
+//! The changed rules. Each function is called beside the correct rule, and does nothing in correct Raft.
 
 use super::Variant;
 use super::deviation::{Decision, Deviation};
 use crate::ids::ServerId;
 use crate::raft::io::Turn;
-use crate::raft::{Ballot, Check, Index, LogPosition, Message, Payload, Replica, Role};
+use crate::raft::{Ballot, Check, Index, LogPosition, Message, Payload, Replica, Role, Term};
 
 impl<P: Payload> Replica<P> {
     fn runs(&self, variant: Variant) -> bool {
@@ -72,6 +72,17 @@ impl<P: Payload> Replica<P> {
             self.deviate(Decision::IgnoresMismatch { prev, mine });
         }
         passes
+    }
+
+    /// The hint of a follower that compares no terms. The usual hint would make up for the missing comparison.
+    pub(in crate::raft) fn variant_hint(&self, term: Term) -> Option<LogPosition> {
+        let index = self.log.last_index();
+        (self.runs(Variant::IndexOnlyCheck)).then_some(LogPosition { term, index })
+    }
+
+    /// Whether followers accept every heartbeat, so that only a message with entries can test a log.
+    pub(in crate::raft) fn variant_needs_entries_to_probe(&self) -> bool {
+        self.runs(Variant::HeartbeatSkipsCheck)
     }
 
     /// Whether a candidate's log counts as behind, if that differs from the correct answer, `is_behind`.

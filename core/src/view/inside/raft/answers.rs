@@ -278,7 +278,7 @@ fn of_leader(check: Check, holds: bool) -> Option<String> {
             has_lost_entries,
         } if holds => {
             let loss = if has_lost_entries {
-                ": it has lost entries that it had confirmed"
+                ": it lacks entries that I had counted"
             } else {
                 ""
             };
