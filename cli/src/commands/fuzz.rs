@@ -37,6 +37,9 @@ pub(crate) struct Fuzz {
     /// Whether a new Raft leader appends a no-op; on by default.
     #[arg(long, value_name = "SWITCH", value_parser = one_of(&[("on", true), ("off", false)]))]
     no_op: Option<bool>,
+    /// Whether a Raft leader skips whole terms after a rejection; on by default.
+    #[arg(long, value_name = "SWITCH", value_parser = one_of(&[("on", true), ("off", false)]))]
+    fast_backtracking: Option<bool>,
     /// The number of servers; by default, it varies with the seed.
     #[arg(long, value_name = "N", value_parser = servers())]
     servers: Option<u16>,
@@ -85,6 +88,8 @@ pub(crate) fn fuzz(task: &Fuzz) -> Result<Verdict, String> {
     };
     let mut changes = Vec::from_iter(task.variant.map(|variant| Setting::Variant(Some(variant))));
     changes.extend(task.no_op.filter(|on| !on).map(Setting::NoOp));
+    let backtracking = task.fast_backtracking.filter(|on| !on);
+    changes.extend(backtracking.map(Setting::FastBacktracking));
     if let Some(foreign) = changes
         .iter()
         .find(|setting| !setting.applies_to(task.protocol))

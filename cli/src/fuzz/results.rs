@@ -298,6 +298,7 @@ impl Runs {
             ("off", self.off.join(" "), other.off.join(" ")),
             setting(Setting::Variant(None)),
             setting(Setting::NoOp(true)),
+            setting(Setting::FastBacktracking(true)),
         ];
         let mut differs = differs.iter().filter(|(_, here, there)| here != there);
         match differs.next() {

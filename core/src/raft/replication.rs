@@ -313,9 +313,18 @@ impl<P: Payload> Replica<P> {
     }
 
     /// "If `AppendEntries` fails because of log inconsistency: decrement nextIndex and retry"
-    /// (Figure 2, Leaders) — but by whole terms: from the follower's hint, the leader in turn
-    /// skips its own entries of terms above the hint's, so that finding where the logs agree
-    /// takes at most one probe for each term in which they differ.
+    /// (Figure 2, Leaders).
+    ///
+    /// Fast backtracking goes back by whole terms, because terms never fall along a log:
+    ///
+    /// ```text
+    /// index      1 2 3 4 5 6
+    /// leader     1 1 3 3 5 5
+    /// follower   1 1 2 2 2 2 2
+    /// ```
+    ///
+    /// The follower rejects entry 6, and hints that its entry 6 has term 2. None of its earlier entries has
+    /// a higher term, so the leader skips its own entries of terms 3 and 5, and tries entry 2.
     fn rejected(
         &mut self,
         position: usize,
@@ -326,7 +335,11 @@ impl<P: Payload> Replica<P> {
         out: &mut Vec<Output<P>>,
     ) {
         let settings = self.settings;
-        let agree = self.log.last_place_to_agree(hint.index, hint.term).index;
+        let agree = if settings.algorithm.fast_backtracking {
+            self.log.last_place_to_agree(hint.index, hint.term).index
+        } else {
+            prev_index.prev()
+        };
         let Some((follower, progress)) = self.follower_at(position) else {
             return;
         };

@@ -60,7 +60,7 @@ defaults! {
         /// How much faster or slower than true time a server's clock may run, in parts per million: a
         /// lease is shorter for it.
         pub max_drift_ppm: u32 = 10_000,
-        /// Whether the no-op is left out, or a rule is changed.
+        /// Whether the no-op or fast backtracking is left out, or a rule is changed.
         pub algorithm: Algorithm = Algorithm::default(),
     }
 }

@@ -17,6 +17,8 @@ pub struct Algorithm {
     pub no_op: bool,
     /// The rule that is changed, if there is one.
     pub variant: Option<Variant>,
+    /// Whether a leader skips whole terms after a rejection (Raft §5.3). Figure 2 lowers `nextIndex` by one.
+    pub fast_backtracking: bool,
 }
 
 impl Default for Algorithm {
@@ -24,6 +26,7 @@ impl Default for Algorithm {
         Self {
             no_op: true,
             variant: None,
+            fast_backtracking: true,
         }
     }
 }
@@ -33,6 +36,9 @@ impl Hash for Algorithm {
     fn hash<H: Hasher>(&self, state: &mut H) {
         if *self != Self::default() {
             (self.no_op, self.variant.map(Variant::name)).hash(state);
+        }
+        if !self.fast_backtracking {
+            self.fast_backtracking.hash(state);
         }
     }
 }

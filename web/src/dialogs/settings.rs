@@ -73,12 +73,33 @@ fn protocol(draft: &Draft, on: &Callback<Action>) -> Html {
                 <select name="protocol" {onchange}>{ for Protocol::NAMES.into_iter().map(option) }</select>
                 <small>{ "What the servers run" }</small>
             </label>
+            { paper(draft, on) }
         </div>
     }
 }
 
+/// One choice for all settings that add something to Figure 2 of the Raft paper.
+fn paper(draft: &Draft, on: &Callback<Action>) -> Option<Html> {
+    let is_chosen = draft.is_as_in_paper()?;
+    let onchange = on.reform({
+        let draft = draft.clone();
+        move |event: Event| Action::Settings(Some(draft.with_paper(typed(&event) == "on")))
+    });
+    Some(html! {
+        <label class={classes!("setting", is_chosen.then_some("other"))}>
+            <span>{ "Raft as in the paper" }</span>
+            // An option that the reader has chosen ignores later changes of `selected`, so the keys renew the options.
+            <select name="paper" {onchange}>
+                <option key={format!("on {is_chosen}")} value="on" selected={is_chosen}>{ "on" }</option>
+                <option key={format!("off {is_chosen}")} value="off" selected={!is_chosen}>{ "off" }</option>
+            </select>
+            <small>{ "Follows Figure 2: a new leader appends no no-op, and lowers nextIndex by one after each rejection" }</small>
+        </label>
+    })
+}
+
 fn is_basic(field: &Field) -> bool {
-    matches!(field.name(), "servers" | "seed" | "no-op" | "variant")
+    matches!(field.name(), "servers" | "seed" | "variant")
 }
 
 /// A section that opens on request. Its heading counts the values that differ from the default.
@@ -121,7 +142,7 @@ fn row(draft: &Draft, place: usize, field: &Field, on: &Callback<Action>) -> Htm
                 <input type="text" name={name} value={field.value.clone()} spellcheck="false" autocapitalize="off" {oninput} {onchange} />
             } else {
                 <select name={name} {onchange}>
-                    { for field.words.iter().map(|word| html! { <option value={word.clone()} selected={*word == field.value}>{ word }</option> }) }
+                    { for field.words.iter().map(|word| html! { <option key={format!("{word} {}", field.value)} value={word.clone()} selected={*word == field.value}>{ word }</option> }) }
                 </select>
             }
             <small>{ field.text }</small>

@@ -35,6 +35,9 @@ pub struct Field {
 /// What stands before the name of a rule that is switched off.
 const RULE: &str = "off ";
 
+/// The settings that add something to Figure 2 of the Raft paper, and are on by default.
+const BEYOND_THE_PAPER: [&str; 2] = ["no-op", "fast-backtracking"];
+
 impl Field {
     /// Whether it is a rule of the protocol, which is on or off.
     pub fn is_rule(&self) -> bool {
@@ -122,6 +125,26 @@ impl Draft {
     pub(crate) fn with_named(&self, name: &str, value: String) -> Option<Self> {
         let place = self.fields.iter().position(|field| field.name() == name)?;
         Some(self.with(place, value))
+    }
+
+    /// Whether Raft runs as in Figure 2 of its paper. `None` if the protocol has no such choice.
+    pub(crate) fn is_as_in_paper(&self) -> Option<bool> {
+        let fields = self.fields.iter();
+        let additions = fields.filter(|field| BEYOND_THE_PAPER.contains(&field.name()));
+        additions
+            .map(|field| field.value != field.usual)
+            .reduce(|one, other| one && other)
+    }
+
+    /// The same with all additions to Figure 2 switched off, or with all of them on.
+    pub(crate) fn with_paper(&self, is_as_in_paper: bool) -> Self {
+        let mut changed = self.clone();
+        for field in &mut changed.fields {
+            if BEYOND_THE_PAPER.contains(&field.name()) {
+                field.value = if is_as_in_paper { "off" } else { "on" }.to_owned();
+            }
+        }
+        changed
     }
 
     /// The same for servers that run another protocol: what only this one has is as usual there.
@@ -221,6 +244,21 @@ mod tests {
             "quorumscope 1\nservers 3\nset heartbeat 40ms\noff persist_vote\n"
         );
         assert_eq!(draft.objection(), None);
+    }
+
+    #[test]
+    fn raft_as_in_the_paper_has_neither_a_no_op_nor_fast_backtracking() {
+        let draft = Draft::of("set no-op off");
+        assert_eq!(draft.is_as_in_paper(), Some(false));
+        let script = draft.with_paper(true).script();
+        assert_eq!(
+            script,
+            "quorumscope 1\nset no-op off\nset fast-backtracking off\n"
+        );
+        let paper = Draft::of(&script);
+        assert_eq!(paper.is_as_in_paper(), Some(true));
+        assert_eq!(paper.with_paper(false).script(), "quorumscope 1\n");
+        assert_eq!(paper.under(Protocol::Zab).is_as_in_paper(), None);
     }
 
     #[test]

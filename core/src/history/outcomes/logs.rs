@@ -2,7 +2,7 @@
 
 use super::{Outcomes, Scene};
 use crate::ids::{Endpoint, ServerId};
-use crate::raft::{RaftFact, SnapshotFact};
+use crate::raft::{AppendRefusal, RaftFact, SnapshotFact};
 use crate::sim::fate::Decision;
 use crate::sim::{DirectWrite, Fact, MAX_SERVERS, Record, World};
 use crate::view::NewsKind;
@@ -32,6 +32,15 @@ impl Stray {
 }
 
 impl Outcomes {
+    pub(super) fn note_rejection(&mut self, scene: &Scene<'_>, record: &Record) {
+        if let Fact::Raft(RaftFact::AppendRejected { refusal, .. }) = record.fact
+            && !matches!(refusal, AppendRefusal::StaleTerm { .. })
+            && !scene.world.settings().raft.algorithm.fast_backtracking
+        {
+            self.rejections.push(record.event, record.clone());
+        }
+    }
+
     /// `dropped` are the uncommitted direct writes that have just left a server's log.
     pub(super) fn log_outcome(
         &mut self,

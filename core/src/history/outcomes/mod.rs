@@ -74,6 +74,8 @@ pub(super) struct Outcomes {
     pub(super) incidents: Timeline<News>,
     pub(super) requests: Timeline<EndedRequest>,
     pub(super) writes: writes::Writes,
+    /// Without fast backtracking: the messages that have failed a follower's consistency check.
+    pub(super) rejections: Timeline<Record>,
     circumstances: Timeline<(Record, Circumstance)>,
     /// Under Zab: the entries that a follower will drop when it saves the snapshot that it has just received.
     strays: Timeline<logs::Stray>,
@@ -117,6 +119,7 @@ impl Outcomes {
         for record in scene.records {
             self.note_requests(scene, record);
             self.note_circumstance(scene, record);
+            self.note_rejection(scene, record);
             if HAS_EPISODES
                 && let Some(Endpoint::Server(server)) = record.who
                 && let Some(detail) = self
@@ -150,6 +153,7 @@ impl Outcomes {
             incidents: self.incidents.up_to(event),
             requests: self.requests.up_to(event),
             writes: self.writes.up_to(event),
+            rejections: self.rejections.up_to(event),
             circumstances: self.circumstances.up_to(event),
             strays: self.strays.up_to(event),
         }

@@ -48,6 +48,7 @@ impl Player {
             let place = episodes.iter().position(is_same).unwrap_or(episodes.len());
             episodes.insert(place, outcome);
         }
+        episodes.extend(self.rejection_rows(since, rows));
         episodes.shared_sort_by_key(|episode| (episode.row.line.time, episode.row.line.event));
         // An act of several commands has one Undo, in the row of its last command.
         let deeds = &self.branch().deeds[..self.commands_done()];

@@ -2,7 +2,7 @@
 
 use super::Player;
 use super::episodes::row;
-use crate::explain::Explain;
+use crate::explain::{Explain, Weight};
 use crate::ids::Endpoint;
 use crate::sim::Fact;
 use crate::sorting::SharedSort;
@@ -27,6 +27,15 @@ impl Player {
             .collect();
         rows.reverse();
         rows
+    }
+
+    /// One row for each series of rejections from `since` on. Without fast backtracking, they take most of a repair's time.
+    pub(super) fn rejection_rows(&self, since: Time, rows: usize) -> impl Iterator<Item = Episode> {
+        let rejections = &self.branch().outcomes.rejections;
+        let latest = rejections.until(self.world().event());
+        let latest: Vec<_> = latest.take_while(|record| record.time >= since).collect();
+        let folded = self.fold(&mut latest.into_iter().rev(), Weight::Step, rows);
+        folded.into_iter().map(|folded| Episode::of(folded.row))
     }
 
     /// The fate of a write is the only news of its event, so the deletion or the victory behind it cannot hide it.

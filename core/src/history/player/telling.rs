@@ -235,7 +235,7 @@ impl Player {
         least: Weight,
         rows: usize,
     ) -> Vec<Folded<'a>> {
-        fold_story(records, least, rows, &|record, memory| {
+        fold_story(records, least, rows, Some(self.world()), &|record, memory| {
             word(
                 record,
                 Some(self.world()),

@@ -269,6 +269,8 @@ settings! {
         "Whether a new leader appends an empty entry, which Figure 2 of the Raft paper does not have: on or off";
     Variant "variant" under PlainRaft: Variant in raft.algorithm.variant,
         "Which classic mistake the servers make";
+    FastBacktracking "fast-backtracking" under PlainRaft: Switch in raft.algorithm.fast_backtracking,
+        "Whether a leader skips whole terms after a rejection, where Figure 2 of the Raft paper lowers nextIndex by one: on or off";
 }
 
 #[derive(Clone, Copy)]

@@ -69,6 +69,7 @@ impl PathView {
             told.map(|(record, _)| record),
             Weight::Step,
             usize::MAX,
+            None,
             &|record, _| (words(record), None),
         );
         // The reconnections of many clients would crowd out the election.

@@ -5,8 +5,8 @@ use std::fmt;
 use crate::client::ClientFact;
 use crate::contract::{self, gated};
 use crate::explain::Explain;
-use crate::ids::Endpoint;
-use crate::raft::{CampaignFact, Index, RaftFact};
+use crate::ids::{Endpoint, ServerId};
+use crate::raft::{AppendRefusal, CampaignFact, Index, RaftFact};
 use crate::server::ServerFact;
 use crate::sim::{Death, Fact, Record, WorldFact, laden};
 use crate::sorting::SharedSort;
@@ -44,6 +44,13 @@ pub(super) enum Alike {
         what: String,
         whom: Vec<Endpoint>,
         is_repeated: bool,
+    },
+    /// A follower rejects its leader at every index from `highest` down to `lowest`.
+    Rejections {
+        leader: ServerId,
+        follower: ServerId,
+        highest: Index,
+        lowest: Index,
     },
 }
 
@@ -87,6 +94,21 @@ impl Alike {
                     ..
                 },
             ) => (who, words) == (other, theirs),
+            // A heartbeat repeats the leader's latest try, so a rejection can come twice.
+            (
+                Self::Rejections {
+                    leader,
+                    follower,
+                    highest,
+                    lowest,
+                },
+                Self::Rejections {
+                    leader: other,
+                    follower: theirs,
+                    lowest: next,
+                    ..
+                },
+            ) => (leader, follower) == (other, theirs) && next.next() >= *lowest && next <= highest,
             _ => false,
         }
     }
@@ -133,6 +155,9 @@ impl Alike {
                 whom.extend(more.iter().copied());
                 whom.shared_sort();
                 whom.dedup();
+            }
+            (Self::Rejections { lowest, .. }, Self::Rejections { lowest: next, .. }) => {
+                *lowest = *next.min(lowest);
             }
             _ => {}
         }
@@ -184,6 +209,19 @@ impl Alike {
                 ),
                 Some("the links are cut".into()),
             )),
+            Self::Rejections {
+                leader,
+                follower,
+                highest,
+                lowest,
+            } => {
+                let count = highest.next().number() - lowest.number();
+                let text = format!(
+                    "{follower} rejects {leader}'s AppendEntries at {count} indexes, from {highest} down to {lowest}"
+                );
+                let why = format!("{leader} lowers nextIndex by one each time");
+                (count > 1).then_some((text, Some(why)))
+            }
         }
     }
 }
@@ -228,6 +266,27 @@ pub(super) fn alike(record: &Record) -> Option<Alike> {
         }
         Fact::Server(_) | Fact::Client(_) | Fact::World(_) => None,
     }
+}
+
+/// A rejection, or a leader's reaction to it, in a run in which leaders go back by one entry at a time.
+pub(super) fn rejection(record: &Record) -> Option<Alike> {
+    let (Fact::Raft(fact), Some(Endpoint::Server(server))) = (&record.fact, record.who) else {
+        return None;
+    };
+    let (leader, follower, index) = match *fact {
+        RaftFact::AppendRejected {
+            from,
+            refusal: AppendRefusal::Missing { prev, .. } | AppendRefusal::Differs { prev, .. },
+        } => (from, server, prev.index),
+        RaftFact::BackedUp { follower, next } => (server, follower, next),
+        _ => return None,
+    };
+    Some(Alike::Rejections {
+        leader,
+        follower,
+        highest: index,
+        lowest: index,
+    })
 }
 
 fn together(fact: &dyn Explain, many: Option<String>) -> Alike {

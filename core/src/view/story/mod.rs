@@ -23,11 +23,11 @@ use crate::explain::{Explain, Weight};
 use crate::ids::Endpoint;
 use crate::raft::RaftFact;
 use crate::server::ServerFact;
-use crate::sim::{Fact, Record, WorldFact};
+use crate::sim::{Fact, Record, World, WorldFact};
 use crate::sorting::SharedSort;
 use crate::zab::ZabFact;
 
-use alike::{Alike, alike, is_routine};
+use alike::{Alike, alike, is_routine, rejection};
 pub(crate) use alike::{List, Span};
 pub(crate) use plain::{Memory, absence_words, effect_words, partition_words};
 use wording::Worded;
@@ -91,7 +91,7 @@ pub fn story_of<'a>(
     least: Weight,
     rows: usize,
 ) -> Vec<RowView> {
-    fold_story(records, least, rows, &|record, memory| {
+    fold_story(records, least, rows, None, &|record, memory| {
         word(record, None, None, memory)
     })
     .into_iter()
@@ -100,20 +100,25 @@ pub fn story_of<'a>(
 }
 
 /// Like [`story_of`], but `words` gives the line of each row. For a key moment, it also gets the story so far.
+/// The settings of the `run` decide whether rejections are folded.
 pub(crate) fn fold_story<'a>(
     records: impl IntoIterator<Item = &'a Record>,
     least: Weight,
     rows: usize,
+    run: Option<&World>,
     words: &dyn Fn(&Record, Option<&Memory<'_>>) -> Worded,
 ) -> Vec<Folded<'a>> {
     let mut open: VecDeque<Open> = VecDeque::new();
     let mut memory = Memory::default();
+    let folds_rejections = run.is_some_and(|run| !run.settings().raft.algorithm.fast_backtracking);
     for record in records {
         memory.hear(record);
         if !is_told(record, least) || least == Weight::Turn && memory.is_repeat(record) {
             continue;
         }
-        let alike = alike(record).filter(|_| least > Weight::Quiet);
+        let alike = alike(record)
+            .or_else(|| rejection(record).filter(|_| folds_rejections))
+            .filter(|_| least > Weight::Quiet);
         if alike
             .as_ref()
             .is_some_and(|alike| join(&mut open, record, alike))

@@ -274,9 +274,10 @@ impl Rows<'_> {
             firsts.map(|(_, record)| *record),
             Weight::Quiet,
             usize::MAX,
+            None,
             &words,
         );
-        for folded in fold_story(others, Weight::Step, usize::MAX, &words)
+        for folded in fold_story(others, Weight::Step, usize::MAX, None, &words)
             .into_iter()
             .chain(firsts)
         {
