@@ -7,6 +7,7 @@ use quorumscope_core::raft::{Harm, Variant};
 use quorumscope_core::script::{Header, Script, Step, parse};
 use quorumscope_core::search::{Account, Progress, Search, storm};
 use quorumscope_core::time::{Duration, Time};
+use quorumscope_core::view::Scope;
 use quorumscope_tests::scripts::scenarios;
 
 use crate::sample;
@@ -49,6 +50,35 @@ fn without_a_no_op_a_full_backlog_leaves_room_for_the_first_request() {
 }
 
 #[test]
+fn a_follower_that_compares_no_terms_gives_no_hint_that_does() {
+    run(
+        "servers 3; set variant index-only-check; given S1 S3 log 1 3 3 3; given S2 log 1 2; timeout S1; \
+         until S2 log 5; expect violated log_matching; expect S2 entry 2 term 2",
+    );
+}
+
+#[test]
+fn an_unchecked_heartbeat_misleads_the_leader_until_entries_are_rejected() {
+    for backtracking in ["on", "off"] {
+        let mut player = run(&format!(
+            "servers 3; set no-op off; set fast-backtracking {backtracking}; set variant heartbeat-skips-check; \
+             given S1 S3 log 1 1 1; given S2 log 1; timeout S1; wait 200ms"
+        ));
+        let peers = &player.view(&Scope::default()).servers[0].peers;
+        assert_eq!(peers[0].match_index, 3);
+        crate::play::run(&mut player, "request S1; until S2 log 4 within 1s");
+    }
+}
+
+#[test]
+fn an_unchecked_heartbeat_confirms_no_entry_that_was_lost_on_its_way() {
+    run(
+        "servers 3; set variant heartbeat-skips-check; timeout S1; wait 200ms; crash S3; request S1; cut S1 -> S2; \
+         wait 70ms; heal all; until S1 committed 2; expect S2 log = 2",
+    );
+}
+
+#[test]
 fn an_unknown_variant_and_another_protocol_are_errors_with_their_place() {
     let error = parse("seed 2\nset variant longest-log-win")
         .unwrap_err()
@@ -59,7 +89,11 @@ fn an_unknown_variant_and_another_protocol_are_errors_with_their_place() {
         "{error}"
     );
     for protocol in ["zab", "etcd", "chubby", "2pc"] {
-        for setting in ["variant match-own-log", "no-op off"] {
+        for setting in [
+            "variant match-own-log",
+            "no-op off",
+            "fast-backtracking off",
+        ] {
             let error = parse(&format!("protocol {protocol}\nset {setting}"))
                 .unwrap_err()
                 .to_string();

@@ -51,7 +51,7 @@ struct Runs {
     #[serde(with = "millis")]
     duration: time::Duration,
     off: Vec<String>,
-    /// The values of `--variant` and `--no-op` by their names, where they are not the defaults.
+    /// The values of `--variant`, `--no-op` and `--fast-backtracking` by their names, where they are not the defaults.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     settings: BTreeMap<String, String>,
     /// Of what happens in one short run: it tells releases apart.

@@ -554,6 +554,21 @@ fn the_table_of_compare_is_aligned_and_has_both_released_names() {
 }
 
 #[test]
+fn random_runs_without_fast_backtracking_are_clean_and_recover() {
+    let fuzz = |options: &str| {
+        let line = format!("fuzz --fast-backtracking off {options}");
+        crate::process::output(&mut crate::process::command(&line), "")
+    };
+    let script = fuzz("--seeds 1 --script").out;
+    assert!(script.contains("set fast-backtracking off\n"), "{script}");
+    let ran = fuzz(crate::sample::size(
+        "--seeds 1 --duration 1s",
+        "--seeds 500",
+    ));
+    assert_eq!(ran.code, 0, "{ran:?}");
+}
+
+#[test]
 fn fuzz_puts_a_variant_into_its_runs_and_only_under_raft() {
     let fuzz = |options: &str| {
         let line = format!("fuzz --seeds 0..1 --duration 1s --variant {options}");

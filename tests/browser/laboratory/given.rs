@@ -93,6 +93,18 @@ fn typed_logs_stay_in_my_runs_when_another_run_replaces_them() {
 }
 
 #[test]
+fn one_choice_in_settings_gives_raft_as_in_the_paper() {
+    let page = Page::still();
+    page.push("Settings");
+    page.click("dialog [name=paper] option[value=on]");
+    page.wait_until("$('dialog [name=fast-backtracking]').value === 'off'");
+    page.push("Start over");
+    page.wait_until(
+        "$('quorum-scope').script.includes('set no-op off\\nset fast-backtracking off')",
+    );
+}
+
+#[test]
 fn logs_that_are_being_typed_survive_other_settings_until_they_are_cancelled() {
     let page = Page::still();
     page.pick("more-menu", "Edit the logs");

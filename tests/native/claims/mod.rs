@@ -135,10 +135,14 @@ fn every_kind_of_claim_occurs_and_is_true() {
 }
 
 #[test]
-fn the_claims_are_true_without_the_no_op_and_under_all_variants() {
+fn the_claims_are_true_for_raft_as_in_the_paper_and_under_all_variants() {
     let mut survey = Survey::default();
     for (seed, (name, _)) in (0..sample::size(11, 110)).zip(Variant::NAMES.iter().cycle()) {
-        for line in ["set no-op off", &format!("set variant {name}")] {
+        for line in [
+            "set no-op off",
+            "set fast-backtracking off",
+            &format!("set variant {name}"),
+        ] {
             survey.replay(&workload::few_acts_with(Protocol::Raft, seed, line), None);
         }
     }

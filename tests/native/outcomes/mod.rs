@@ -75,6 +75,26 @@ fn the_followers_of_figure_7_that_only_lack_entries_are_repaired() {
 }
 
 #[test]
+fn without_fast_backtracking_one_row_counts_the_rejections_of_each_follower() {
+    for seed in 1..=5 {
+        let (player, _) = play(&format!(
+            "seed {seed}; servers 5; set no-op off; set fast-backtracking off; given S1 S4 S5 term 7 log 1 1 1 4 4 5 5 6 6 6; \
+             given S2 term 7 log 1 1 1 2 2 2 3 3 3 3 3; given S3 term 7 log 1 1 1 4 4 5 5 6; timeout S1; wait 1s"
+        ));
+        let rows = [
+            "S2 rejects S1's AppendEntries at 7 indexes, from 10 down to 4. S1 lowers nextIndex by one each time.",
+            "S3 rejects S1's AppendEntries at 2 indexes, from 10 down to 9.",
+        ];
+        assert_told_once(&player, &rows);
+        assert_eq!(story(&player).matches("rejects").count(), 2);
+        let steps = player.story(quorumscope_core::explain::Weight::Step, 99);
+        let steps: String = steps.iter().map(ToString::to_string).collect();
+        assert!(rows.iter().all(|row| steps.contains(row)), "{steps}");
+        assert_eq!(steps.matches("rejects").count(), 2, "{steps}");
+    }
+}
+
+#[test]
 fn after_a_restart_or_a_heal_the_newest_news_is_the_loss() {
     for protocol in ["raft", "zab", "etcd"] {
         for (acts, lost) in [

@@ -235,14 +235,20 @@ impl Player {
         least: Weight,
         rows: usize,
     ) -> Vec<Folded<'a>> {
-        fold_story(records, least, rows, Some(self.world()), &|record, memory| {
-            word(
-                record,
-                Some(self.world()),
-                self.circumstance(record),
-                memory,
-            )
-        })
+        fold_story(
+            records,
+            least,
+            rows,
+            Some(self.world()),
+            &|record, memory| {
+                word(
+                    record,
+                    Some(self.world()),
+                    self.circumstance(record),
+                    memory,
+                )
+            },
+        )
     }
 
     pub(super) fn circumstance(&self, record: &Record) -> Option<&Circumstance> {
