@@ -5,7 +5,7 @@ use quorumscope_core::explain::Weight;
 use quorumscope_core::history::{Player, Timed};
 use quorumscope_core::raft::{Harm, Variant};
 use quorumscope_core::script::{Header, Script, Step, parse};
-use quorumscope_core::search::{Account, Progress, Search, storm};
+use quorumscope_core::search::{Account, Dice, Progress, Search, storm};
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::Scope;
 use quorumscope_tests::scripts::scenarios;
@@ -315,6 +315,32 @@ fn a_run_can_be_watched_beyond_its_violations() {
                 "{name}, seed {seed}"
             );
         }
+    }
+}
+
+#[test]
+fn a_run_goes_on_after_logs_have_become_shorter_than_their_commit_index() {
+    for seed in 0..sample::size(2, 200) {
+        let change = ["set variant last-term-only", "off up_to_date_vote"][seed as usize % 2];
+        let snapshots = [0, 2][seed as usize / 2 % 2];
+        let (mut player, _) = crate::play::play(&format!(
+            "servers 3; seed {seed}; {change}; set snapshot-every {snapshots}; set snapshot-keep 0; given S1 log 1:x=1; \
+             given S2 committed 6 log 1:x=1 1:x=2 1 1 1 1:y=3; given S3 log 1:x=1 1:x=2 1 1 1 1:y=3; timeout S1; until S1 leader; \
+             expect violated leader_completeness"
+        ));
+        let mut dice = Dice::new(seed);
+        for _ in 0..30 {
+            player.advance(dice.span(1_000, 120_000));
+            let mut view = player.whole_view().view;
+            player.mark_deletions(&mut view);
+            player.episodes(&view, 20);
+            let server = 1 + dice.below(3);
+            let act = dice.one(&["timeout", "request", "request", "snapshot", "crash"]);
+            let other = dice.one(&["restart all", "create /a", "client A get /x linearizable"]);
+            // A command that is impossible just now changes nothing.
+            let _ = (player.run(&format!("{act} S{server}")), player.run(other));
+        }
+        assert!(player.now() > Time::from_millis(500), "seed {seed}");
     }
 }
 
