@@ -45,7 +45,7 @@ fn a_failed_condition_says_what_is_so() {
 #[test]
 fn a_guess_gets_the_lines_that_work() {
     #[rustfmt::skip]
-    let guesses: [(&str, &str, &[&str]); 25] = [
+    let guesses: [(&str, &str, &[&str]); 31] = [
         ("until leader; request leader", "until x = 1", &["until znode /x = 1"]),
         ("until leader; request leader y=5", "until y=5 on S3", &["until znode /y = 5 on S3"]),
         ("protocol etcd; until leader; request leader", "until x=1", &["until key x = 1"]),
@@ -60,6 +60,12 @@ fn a_guess_gets_the_lines_that_work() {
         ("servers 3", "A create /a", &["client A create /a"]),
         ("servers 3", "client A lock /l", &["client A recipe lock /l"]),
         ("servers 3", "set tickTime 2000", &["set tick 2000ms"]),
+        ("servers 3", "tickTime=2000", &["set tick 2000ms"]),
+        ("protocol zab", "syncLimit=2", &["set sync-limit 2"]),
+        ("protocol zab", "set initLimit = 10", &["set init-limit 10"]),
+        ("protocol zab", "autopurge.snapRetainCount=3", &["set snapshots-kept 3"]),
+        ("protocol zab", "reconfigEnabled=true", &["set reconfig on"]),
+        ("seed 1", "initLimit=10", &["protocol zab", "set init-limit 10"]),
         ("servers 3", "crash S1 S2", &["crash S1", "crash S2"]),
         ("servers 3", "crash all", &["crash S1", "crash S2", "crash S3"]),
         ("servers 3", "link S1 latency 200ms", &["link S1 S2 latency 200ms", "link S1 S3 latency 200ms"]),

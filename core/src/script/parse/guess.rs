@@ -29,6 +29,17 @@ const VERBS: [(&str, &str); 17] = [
     ("elect", "timeout"),
 ];
 
+/// The keys of ZooKeeper's `zoo.cfg`, each with our setting and the unit that the file leaves out.
+const ZOO_CFG: [(&str, &str, &str); 7] = [
+    ("tickTime", "tick", "ms"),
+    ("initLimit", "init-limit", ""),
+    ("syncLimit", "sync-limit", ""),
+    ("snapCount", "snap-count", ""),
+    ("commitLogCount", "committed-log", ""),
+    ("autopurge.snapRetainCount", "snapshots-kept", ""),
+    ("reconfigEnabled", "reconfig", ""),
+];
+
 /// Lines that a line may mean, the likeliest first. Each may be several lines.
 pub(super) fn guesses(text: &str, names: &Names) -> Vec<Vec<String>> {
     let words: Vec<_> = text
@@ -42,6 +53,7 @@ pub(super) fn guesses(text: &str, names: &Names) -> Vec<Vec<String>> {
     let ours = words.first().and_then(|word| verb(word));
     let renamed = ours.map(|ours| [&[ours], &words[1..]].concat());
     let mut guesses: Vec<_> = renamed.iter().map(|words| vec![words.join(" ")]).collect();
+    guesses.extend(of_zoo_cfg(words, names).into_iter().flatten());
     guesses.extend(for_each_server(renamed.as_deref().unwrap_or(words), names));
     guesses.extend(of_members(words, names));
     guesses.extend(of_direct_write(words, names));
@@ -63,6 +75,27 @@ pub(super) fn guesses(text: &str, names: &Names) -> Vec<Vec<String>> {
         ]);
     }
     guesses
+}
+
+/// `syncLimit=2`, `set tickTime 2000`
+fn of_zoo_cfg(words: &[&str], names: &Names) -> Option<Vec<Vec<String>>> {
+    let parts = words.iter().flat_map(|word| word.split('='));
+    let parts: Vec<_> = parts.filter(|part| !matches!(*part, "" | "set")).collect();
+    let [key, value] = parts[..] else {
+        return None;
+    };
+    let (_, name, unit) = ZOO_CFG.iter().find(|(known, ..)| *known == key)?;
+    let line = match value {
+        "true" => format!("set {name} on"),
+        "false" => format!("set {name} off"),
+        _ if value.ends_with('s') => format!("set {name} {value}"),
+        _ => format!("set {name} {value}{unit}"),
+    };
+    let mut guesses = vec![vec![line.clone()]];
+    if names.protocol == Some(Protocol::Raft) {
+        guesses.push(vec!["protocol zab".into(), line]);
+    }
+    Some(guesses)
 }
 
 /// `until x = 1`, as the story names the value of a `request`.
@@ -151,10 +184,6 @@ fn of_members(words: &[&str], names: &Names) -> Vec<Vec<String>> {
 fn of_one_line(words: &[&str]) -> Vec<String> {
     let after = |count: usize| words[count..].join(" ");
     match *words {
-        ["set", "tickTime", milliseconds] => vec![
-            format!("set tick {milliseconds}ms"),
-            format!("set tick {milliseconds}"),
-        ],
         ["kill" | "stop" | "crash", client]
         | ["kill" | "stop" | "crash", "client", client]
         | ["client", client, "stop" | "crash"] => vec![format!("client {client} kill")],

@@ -23,7 +23,7 @@ const EVERYDAY: [(&str, &[&str]); 7] = [
     ("set", &["-v", "-s", "-b"]),
     ("stat", &["-w"]),
     ("delete", &["-v"]),
-    ("deleteall", &[]),
+    ("deleteall", &["-b"]),
 ];
 
 const OTHERS: [(&str, &[&str]); 12] = [
@@ -63,6 +63,8 @@ struct Options {
     version: Option<Version>,
     ttl: Option<i64>,
     is_persistent: bool,
+    /// Whether a batch size follows `-b`. Other commands mean Base64 by that option.
+    takes_batch: bool,
 }
 
 impl Options {
@@ -98,6 +100,12 @@ impl Options {
                     self.ttl = Some(
                         c.unquoted(|c| c.count("a time to live in milliseconds", 1, most))? as i64,
                     );
+                }
+                "-b" if self.takes_batch => {
+                    if c.first_word() != Some("1000") {
+                        c.warn_here(Problem::because("deleteall always deletes up to 1000 znodes at a time here, so this batch size has no effect"));
+                    }
+                    c.unquoted(|c| c.count("a batch size", 1, i32::MAX as u64))?;
                 }
                 "-m" => {
                     let modes = [("PERSISTENT", true), ("PERSISTENT_RECURSIVE", false)];
@@ -195,6 +203,7 @@ pub(super) fn shell_line(c: &mut Cursor<'_>, client: ClientId) -> Parsed<Option<
     };
     let mut options = Options {
         known,
+        takes_batch: verb == "deleteall",
         ..Options::default()
     };
     options.read(c)?;

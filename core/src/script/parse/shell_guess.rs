@@ -22,7 +22,7 @@ pub(super) fn guesses(words: &[&str]) -> Vec<String> {
         ["ls2", path, _] => format!("ls -s -w {path}"),
         ["[zk:", _, _, ref line @ ..] => line.join(" "),
         ["config", "-c"] => "config".to_owned(),
-        ["rmr", path] | ["deleteall", path, "-b", _] => format!("deleteall {path}"),
+        ["rmr", path] => format!("deleteall {path}"),
         ["put", path, ref data @ ..] if path.starts_with('/') => {
             format!("create {path} {}", data.join(" "))
         }
@@ -112,6 +112,16 @@ pub(super) fn unsupported(text: &str) -> Option<Problem> {
         ["setAcl", .., acl] if words.contains(&"-R") => format!(
             "setAcl changes one znode at a time here. Write \"setAcl {path} {acl}\", and repeat it for each path that \"ls -R {path}\" prints"
         ),
+        [line, ..] if line.starts_with("server.") && text.contains('=') => {
+            "simulated servers have no addresses. Write their number instead, as in \"servers 3\""
+                .to_owned()
+        }
+        [line, ..]
+            if let Some(key @ ("dataDir" | "dataLogDir" | "clientPort" | "maxClientCnxns")) =
+                line.split('=').next() =>
+        {
+            format!("simulated servers have no setting like {key}, so leave this line out")
+        }
         ["redo", ..] => {
             "redo works only in the console, with a number that \"history\" prints".to_owned()
         }

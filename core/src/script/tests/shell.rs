@@ -29,6 +29,8 @@ fn a_line_is_recorded_as_the_command_that_it_stands_for() {
         ("addWatch -m PERSISTENT /a", "client A addwatch /a"),
         ("removewatches /a -d", "client A removewatch /a data"),
         ("client B deleteall /a", "client B deleteall /a"),
+        ("deleteall /a -b 10", "client A deleteall /a"),
+        ("client B deleteall -b 1000 /a", "client B deleteall /a"),
         ("client B create -e /a", "client B create /a ephemeral"),
         ("client B create /a -e", "client B create /a \"-e\""),
         ("client B create /a size", "client B create /a \"size\""),
@@ -86,6 +88,9 @@ fn a_wrong_line_is_refused_at_its_place() {
             "\"client A reconfig joining S2 leaving S3\"",
         ),
         ("setquota -n 2 /a", 1, "\"getAllChildrenNumber /a\""),
+        ("deleteall /a -b", 16, "a batch size"),
+        ("dataDir=/var/lib/zookeeper", 1, "leave this line out"),
+        ("server.1=zoo1:2888:3888", 1, "\"servers 3\""),
         ("ls", 3, "a path"),
         ("set /a", 7, "data"),
         ("set /a 'b c", 8, "closing quote"),
@@ -113,6 +118,8 @@ fn a_line_that_the_real_shell_reads_differently_gets_a_warning() {
         (r#"create /c "C:\temp\new""#, 1),
         (r#"create /c "say \"hi\"""#, 0),
         ("ls / false", 1),
+        ("deleteall /a -b 10", 1),
+        ("deleteall /a -b 1000", 0),
         ("printwatches on", 1),
     ] {
         assert_eq!(
