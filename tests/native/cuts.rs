@@ -70,6 +70,91 @@ fn a_waiting_proposal_is_lost_with_its_sender() {
 }
 
 #[test]
+fn a_waiting_proposal_is_lost_for_what_its_sender_does() {
+    for (end, cause) in [
+        ("crash S3", "S3 crashed before"),
+        ("crash S3; restart S3", "S3 crashed before"),
+        ("until S3 looking", "S3 gave up on the connection before"),
+    ] {
+        let (player, _) = play(&format!(
+            "{ZAB}; {PROPOSED}; isolate S3; wait 20ms; {end}; wait 1ms"
+        ));
+        let lines = player.lines(1_000).into_iter();
+        let lost = lines
+            .filter(|line| line.text.starts_with("PROPOSAL") && line.text.ends_with("is lost"));
+        let causes: Vec<_> = lost.filter_map(|line| line.why).collect();
+        assert_eq!(causes, vec![format!("{cause} the link recovered"); 2]);
+    }
+}
+
+/// The followers would wait 10 s for a silent leader, so only the close can tell them of the crash in time.
+#[test]
+fn a_crash_behind_a_cut_is_noticed_when_the_link_heals() {
+    for steps in [
+        "isolate S3; crash S3; wait 200ms; heal all",
+        "isolate S3; wait 1500ms; crash S3; wait 6s; heal all",
+        "crash S3; isolate S3; wait 200ms; heal all",
+        "cut S3 -> S1; cut S3 -> S2; crash S3; wait 200ms; heal all",
+        "cut S1 -> S3; cut S2 -> S3; crash S3",
+        "isolate S3; crash S3; wait 200ms; restart S3; wait 200ms; heal all",
+        // The closes of the old connections travel beside the dials of the new ones.
+        "isolate S3; crash S3; wait 200ms; restart S3; heal all",
+        "isolate S3; crash S3; wait 200ms; heal all; isolate S3; wait 200ms; heal all",
+        "isolate S3; pause S3; wait 1500ms; crash S3; wait 200ms; heal all",
+        "isolate S3; crash S3; pause S1; pause S2; wait 200ms; heal all; wait 200ms; resume S1; resume S2",
+        "network loss 100%; crash S3; wait 200ms; network normal",
+    ] {
+        for seed in sample::every(5, 1..=10) {
+            assert_passes(&format!(
+                "protocol zab; servers 4; set observers 1; set tick 2s; set sync-limit 5; seed {seed}; until S3 leader; \
+                 wait 500ms; {steps}; until S1 looking within 30ms; \
+                 until leader epoch = 2 and S1 serving and S2 serving within 1s; until S4 serving within 11s"
+            ));
+        }
+    }
+}
+
+#[test]
+fn an_observer_notices_a_crash_behind_a_cut_when_the_link_heals() {
+    assert_passes(
+        "protocol zab; servers 4; set observers 1; set tick 2s; set sync-limit 5; until S3 leader; wait 500ms; isolate S4; \
+         crash S3; until S2 leader; wait 1s; heal all; until S4 looking within 30ms; until S4 serving within 300ms",
+    );
+}
+
+/// A server repeats its vote at least every 2 s, and joining takes less than 400 ms.
+#[test]
+fn a_server_joins_with_its_first_vote_after_a_cut() {
+    for (server, fault) in [
+        ("S1", "cut S2 -> S1; cut S3 -> S1"),
+        ("S1", "cut S1 -> S2; cut S1 -> S3"),
+        ("S1", "cut S2 -> S1; cut S1 -> S3"),
+        ("S3", "cut S1 -> S3; cut S2 -> S3"),
+        ("S3", "cut S3 -> S1; cut S3 -> S2"),
+        ("S4", "cut S1 -> S4; cut S2 -> S4; cut S3 -> S4"),
+        ("S1", "isolate S1; crash S2; restart S2"),
+        ("S1", "cut S2 -> S1; cut S3 -> S1; crash S1; restart S1"),
+        ("S1", "isolate S1; pause S1; wait 2s; resume S1"),
+    ] {
+        for (seed, millis) in sample::every(3, (1..).zip([3_000, 700, 1_500, 20_000, 4_400, 5_100]))
+        {
+            assert_passes(&format!(
+                "protocol zab; servers 4; set observers 1; seed {seed}; until S3 leader; wait 200ms; {fault}; \
+                 wait {millis}ms; heal all; until {server} serving within 2400ms"
+            ));
+        }
+    }
+}
+
+#[test]
+fn a_close_is_still_lost_at_a_cut_in_an_older_recording() {
+    assert_passes(&format!(
+        "{ZAB}; behaviour 14; set tick 2s; set sync-limit 5; until S3 leader; wait 500ms; isolate S3; crash S3; wait 200ms; \
+         heal all; until no leader for 9s"
+    ));
+}
+
+#[test]
 fn packets_do_not_pile_up_during_a_long_cut() {
     let (mut player, _) = play(&format!("{ZAB}; {PROPOSED}"));
     run(&mut player, "partition S1 | S2 | S3");

@@ -54,7 +54,7 @@ fn each_snap_and_trunc_has_its_own_reason() {
         ),
         (
             "protocol zab; servers 3; set committed-log 1; until S3 leader; wait 200ms; request S3; wait 200ms; request S3; crash S3; until leader; request leader; request leader; wait 200ms; restart S3; until S3 serving",
-            "S3 has to drop ⟨1, 2⟩, which the leader does not find in its history",
+            "a log cannot be cut back across epochs. So S3 loses ⟨1, 2⟩",
         ),
     ]);
 }

@@ -50,6 +50,7 @@ pub use faults::Impossible;
 pub use given::{Given, GivenState};
 pub use lies::Lie;
 pub use network::Network;
+pub(crate) use network::in_flight::Abandonment;
 pub use network::in_flight::{Body, DeadMessage, DeadMessage as Corpse, Death, InFlight, Tag};
 pub(crate) use network::messages::HEADER_BYTES;
 pub use network::messages::{BodyKind, ServerKind};

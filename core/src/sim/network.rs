@@ -27,7 +27,7 @@ use super::network::steering::{ClientLink, Steering};
 use super::network::traffic::Traffic;
 use super::queue::{Due, Queue};
 use super::settings::{LinkSettings, Settings};
-use crate::digest::HashedIfSet;
+use crate::digest::{HashedIfSet, Unhashed};
 use crate::ids::{ConnectionId, Endpoint, MessageId};
 use crate::machine::PeerMessage;
 use crate::random::{Bits, Random, Stream};
@@ -285,6 +285,7 @@ impl Network {
             doom,
             plan: 0,
             stalled: HashedIfSet(false),
+            abandoned: Unhashed(None),
         };
         if !self.cuts.is_empty() && self.is_cut(from, to) {
             run_into_wall(&mut message);

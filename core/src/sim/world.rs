@@ -11,7 +11,7 @@ use super::fact::{Fact, Record, WorldFact};
 use super::lies::Lie;
 use super::network::Network;
 use super::network::client_wires::Wire;
-use super::network::in_flight::{Body, Death, Fate, InFlight, Parcel, Tag};
+use super::network::in_flight::{Abandonment, Body, Death, Fate, InFlight, Parcel, Tag};
 use super::network::messages::BodyKind;
 use super::network::peer_wires::{PeerEnd, PeerWires};
 use super::node::{Node, Waiting, place_of, timer_at};
@@ -21,7 +21,7 @@ use super::roster::Roster;
 use super::settings::Settings;
 use super::zookeeper::sockets::Socket;
 use crate::file_server::FileServer;
-use crate::ids::{ClientId, ConnectionId, Endpoint, EventId, ServerId};
+use crate::ids::{ClientId, ConnectionId, Endpoint, EventId, MessageId, ServerId};
 use crate::machine::{self, Input, Output, Timer};
 use crate::message_kinds::Purpose;
 use crate::raft::Index;
@@ -58,6 +58,8 @@ pub(crate) struct Past {
     pub(super) conflicts: Arc<std::collections::VecDeque<super::zookeeper::conflicts::Conflict>>,
     /// Whether an operator has written a configuration file, which can split the cluster in two.
     pub(crate) has_files: bool,
+    /// Under Zab: the latest packet that was lost while it waited for its link.
+    pub(crate) abandoned: Option<(MessageId, Abandonment)>,
     /// Under Raft: what each follower has missed while it was down or cut off.
     pub(super) missed: SortedMap<ServerId, super::catch_up::Missed>,
     /// Under Raft: the latest writes that servers have deleted, each with the server and its index there.
@@ -359,6 +361,7 @@ impl World {
     /// A message dies, and is seen to.
     pub(super) fn die(&mut self, message: &InFlight, why: Death) {
         let place = message.place(self.now);
+        self.past.abandoned = message.abandonment().map(|cause| (message.id, cause));
         self.note_death(message.tag(), place, why, || message.body.cargo());
         // The receiver had closed the connection, so nothing breaks: what it sent before still arrives.
         if why != Death::ConnectionClosed {
@@ -390,6 +393,11 @@ impl World {
             && is_sent_again
             && !kind.row().is_routine
             && !self.network.mourn(from, to);
+        // The link has only made such a packet wait. The end of its connection has lost it.
+        let why = match self.past.abandoned {
+            Some((abandoned, _)) if abandoned == id => Death::ConnectionClosed,
+            _ => why,
+        };
         let cargo = if self.observed { cargo() } else { None };
         self.tell(
             None,

@@ -2,14 +2,17 @@
 
 use std::fmt;
 
+use super::List;
 use super::coordination::knowledge::conflict;
+use super::story::Span;
 use crate::client::ClientFact;
 use crate::explain::Explain;
-use crate::ids::{ClientId, Endpoint, ServerId, SessionId};
+use crate::ids::{ClientId, Endpoint, ServerId, SessionId, Zxid};
 use crate::raft::{CampaignFact, ElectionReason, RaftFact};
 use crate::server::ServerFact;
-use crate::sim::{Fact, LinkSettings, Record, World, WorldFact};
+use crate::sim::{Abandonment, Fact, LinkSettings, Record, World, WorldFact};
 use crate::time::Time;
+use crate::zab::{SyncPlan, ZabFact};
 use crate::zookeeper::{ErrorCode, Version};
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -35,6 +38,10 @@ pub(crate) enum Circumstance {
     Closed(ServerId, Fact),
     /// After a watch event, another watch may still tell the client of the next change.
     StillWatching,
+    /// A packet between servers has waited for its link in vain.
+    Abandoned(Abandonment),
+    /// A SNAP or TRUNC costs this learner its transactions from the first zxid to the second.
+    Loses(ServerId, Zxid, Zxid),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -76,7 +83,19 @@ pub(crate) const fn blames_leader(fact: &Fact) -> bool {
 impl Circumstance {
     /// The circumstances that a world still shows shortly after a record.
     pub(crate) fn in_world(world: &World, record: &Record) -> Option<Self> {
+        if let Fact::World(WorldFact::MessageDied { message, .. }) = record.fact {
+            let (abandoned, cause) = world.past.abandoned.filter(|_| cfg!(feature = "zab"))?;
+            return (abandoned == message).then_some(Self::Abandoned(cause));
+        }
         match (&record.fact, record.who?) {
+            (
+                Fact::Zab(ZabFact::SyncChosen {
+                    learner,
+                    plan: SyncPlan::Snap { .. } | SyncPlan::Trunc { .. },
+                    ..
+                }),
+                Endpoint::Server(leader),
+            ) if cfg!(feature = "zab") => Self::of_sync(world, leader, *learner),
             (
                 Fact::Server(
                     ServerFact::SessionSilent { session } | ServerFact::SessionExpired { session },
@@ -104,9 +123,31 @@ impl Circumstance {
         }
     }
 
-    /// The reason that it gives for a fact of `who`.
-    pub(super) fn why(&self, who: Endpoint) -> Option<String> {
+    /// The end of a learner's log that its leader's history lacks. That end lies within one epoch, because an epoch has
+    /// transactions only once all earlier ones in the log are committed (Zab §4, Phase 2).
+    fn of_sync(world: &World, leader: ServerId, learner: ServerId) -> Option<Self> {
+        let last = world.zab_log(learner)?.last();
+        let kept = world.zab_log(leader)?.last_where(|zxid| zxid <= last);
+        let first = Zxid::of_number(kept.max(Zxid::new(last.epoch(), 0)).number() + 1);
+        // A leader sends its own proposals again, even those that its log does not have yet.
+        let is_earlier = u64::from(last.epoch()) < world.outline(leader)?.accepted;
+        (is_earlier && first <= last).then_some(Self::Loses(learner, first, last))
+    }
+
+    /// The reason that it gives for a record.
+    pub(super) fn why(&self, record: &Record) -> Option<String> {
+        let who = List(record.who.as_slice());
         Some(match self {
+            Self::Abandoned(Abandonment::Crashed(server)) => {
+                format!("{server} crashed before the link recovered")
+            }
+            Self::Abandoned(Abandonment::GaveUp(server)) => {
+                format!("{server} gave up on the connection before the link recovered")
+            }
+            Self::Loses(learner, first, last) => {
+                let lost = Span::Transactions(*first, *last);
+                format!("{}. So {learner} loses {lost}", record.fact.why()?)
+            }
             Self::Session(_) | Self::Link(..) | Self::StillWatching => return None,
             Self::ForcedTimeout => "its election timer was made to run out".into(),
             Self::Conflict(asked, found) => {

@@ -211,7 +211,7 @@ fn why_sync(learner: crate::ids::ServerId, reason: SyncReason) -> String {
             format!("{learner} lacks {bytes} bytes of transactions, and log-sync-limit is {limit}")
         }
         SyncReason::TruncationAcrossEpochs { last, next } => format!(
-            "{learner} has to drop {}, which the leader does not find in its history. The next \
+            "{learner} has {}, which the leader does not find in its history. The next \
              transaction, {}, is of another epoch, and a log cannot be cut back across epochs",
             Pair(last),
             Pair(next)
@@ -230,8 +230,8 @@ fn why_sync(learner: crate::ids::ServerId, reason: SyncReason) -> String {
             Pair(last)
         ),
         SyncReason::NothingInCommon { last } => format!(
-            "{learner} has {0}, which the leader lacks, and the leader has no transaction to cut \
-             back to. So {learner} loses {0}",
+            "{learner} has {}, which the leader lacks, and the leader has no transaction to cut \
+             back to",
             Pair(last)
         ),
     }

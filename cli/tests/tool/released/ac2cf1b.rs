@@ -10,6 +10,8 @@ fn released_scenarios_run_as_they_did() {
     // This release's digests cover all internal state, so they also notice a packet that waits at a cut.
     let with_cuts = [
         "scenarios/zab-committed-untold.scope",
+        "scenarios/zab-leader-behind.scope",
+        "scenarios/zab-paper-figure-1.scope",
         "scenarios/zab-uncommitted-kept.scope",
     ];
     AC2CF1B.assert_scenarios(77, &with_cuts, "ac2cf1b");

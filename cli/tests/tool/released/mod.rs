@@ -30,12 +30,10 @@ const V0_1_5: Release = Release("b02b59e7");
 const V0_1_6: Release = Release("416c1da8");
 
 /// The scenarios that meet a fault which has been corrected since. `docs/reference/upgrade-steps.md` describes each fault.
-const CORRECTED: [&str; 6] = [
+const CORRECTED: [&str; 4] = [
     "scenarios/lock-fencing.scope",
     "scenarios/zab-epoch-race.scope",
-    "scenarios/zab-leader-behind.scope",
     "scenarios/zab-minority-leader.scope",
-    "scenarios/zab-paper-figure-1.scope",
     "scenarios/zab-truncated.scope",
 ];
 

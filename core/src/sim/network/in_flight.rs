@@ -2,8 +2,8 @@
 
 use super::messages::BodyKind;
 use super::peer_wires::{Packet, PeerWire};
-use crate::digest::HashedIfSet;
-use crate::ids::{ConnectionId, Endpoint, EventId, MessageId};
+use crate::digest::{HashedIfSet, Unhashed};
+use crate::ids::{ConnectionId, Endpoint, EventId, MessageId, ServerId};
 use crate::machine::{PeerMessage, ToClient, ToServer};
 use crate::time::Time;
 
@@ -39,6 +39,13 @@ pub enum Death {
     ConnectionClosed,
 }
 
+/// Why a packet that has waited for its link is lost after all.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Abandonment {
+    Crashed(ServerId),
+    GaveUp(ServerId),
+}
+
 /// A message on its way.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct InFlight {
@@ -63,6 +70,8 @@ pub struct InFlight {
     pub(in crate::sim) plan: u32,
     /// See [`Self::is_stalled`].
     pub(in crate::sim) stalled: HashedIfSet<bool>,
+    /// Set when a server leaves the connection of a stalled packet. Only the story reads it.
+    pub(super) abandoned: Unhashed<Option<Abandonment>>,
 }
 
 impl InFlight {

@@ -8,12 +8,12 @@
 //!
 //! A packet that the link loses is repeated and comes late. If it runs into a cut, or if every repeat is lost, it
 //! waits for a repair (see `stall`). It is gone if its sender gives up, or if the reader drops it. The next packet that
-//! arrives then breaks the connection.
+//! arrives then breaks the connection. A farewell waits, too, even if its sender has crashed.
 //! A dial that is lost, or whose answer is, has failed.
 
 use std::collections::VecDeque;
 
-use super::in_flight::{Body, Death, InFlight, Parcel};
+use super::in_flight::{Abandonment, Body, Death, InFlight, Parcel};
 use crate::ids::{ConnectionId, Endpoint, EventId, ServerId};
 use crate::machine::{Input, PeerMessage};
 use crate::sim::node::Waiting;
@@ -115,11 +115,20 @@ impl World {
     /// The end leaves what it is on: that, if it was anything.
     fn leave_wire(&mut self, end: PeerEnd) -> Option<Hold> {
         let hold = self.peer_wires.ends.remove(&end)?;
+        let cause = if self.nodes[end.me.position()].is_up() {
+            Abandonment::GaveUp(end.me)
+        } else {
+            Abandonment::Crashed(end.me)
+        };
+        let mut abandon = |from: ServerId| {
+            let queue = &mut self.queue;
+            (self.network).abandon_stalled(self.now, hold.connection, from.into(), cause, queue);
+        };
+        abandon(end.me);
         if !self.peer_wires.is_on(end.other(), hold.connection) {
+            abandon(end.peer);
             self.peer_wires.torn.remove(&hold.connection);
         }
-        self.network
-            .abandon_stalled(self.now, hold.connection, end.me.into(), &mut self.queue);
         Some(hold)
     }
 
@@ -220,7 +229,7 @@ impl World {
         let is_up = self.nodes[end.me.position()].is_up();
         let is_on = self.peer_wires.is_on(end, connection);
         let is_torn = self.peer_wires.torn.contains(&connection);
-        let tag = message.tag();
+        let (tag, is_timeout) = (message.tag(), message.is_stalled());
         let Body::Wire(_, packet) = message.body else {
             return;
         };
@@ -228,6 +237,13 @@ impl World {
             Packet::Open if is_up => self.accept(end, connection),
             Packet::Closed if is_on => {
                 self.leave_wire(end);
+                // `break_wire_of` has made this news from a stalled packet, so the other end does not know it yet.
+                if is_timeout {
+                    // The draws are put back, so that a farewell without effect shifts no later message of a stored run.
+                    let random = self.network.random.clone();
+                    self.send_farewell(end, connection);
+                    self.network.random = random;
+                }
                 self.forget_lanes(end, connection);
                 self.step_connection(end, false);
             }

@@ -4,7 +4,7 @@
 //! link is repaired. Its doom is the time at which its sender gives up.
 
 use super::Network;
-use super::in_flight::{Body, Death, Doom, InFlight};
+use super::in_flight::{Abandonment, Body, Death, Doom, InFlight};
 use super::peer_wires::{Packet, PeerEnd};
 use crate::ids::{ConnectionId, Endpoint, MessageId};
 use crate::message_kinds::Family;
@@ -12,8 +12,12 @@ use crate::sim::World;
 use crate::sim::diagnosis::Finding;
 use crate::sim::ground::Ground;
 use crate::sim::queue::Queue;
-use crate::time::Time;
+use crate::time::{Duration, Time};
 use crate::zab::Channel;
+
+/// How long a close waits at a cut. No server gives up on a close, because its machine repeats it. Closes do not pile up:
+/// each is lost as soon as its receiver leaves the connection, too.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(3_600);
 
 /// The doom of a packet that its link will not carry.
 fn link_failure(message: &InFlight) -> Option<Doom> {
@@ -35,14 +39,18 @@ impl World {
         let Doom { why, .. } = link_failure(message).filter(|doom| doom.at <= at)?;
         let (receiver, connection) = PeerEnd::reached_by(message)?;
         let is_due = message.plan == plan && !message.held && !message.is_stalled();
-        if !(is_due
-            && self.repeats_packets()
-            && self.peer_wires.is_on(receiver.other(), connection))
-        {
+        let is_close = matches!(message.body, Body::Wire(_, Packet::Closed));
+        // The sender of a close has left the connection, so a close is repeated for the sake of its receiver.
+        let holder = if is_close { receiver } else { receiver.other() };
+        if !(is_due && self.repeats_packets() && self.peer_wires.is_on(holder, connection)) {
             return None;
         }
         let limits = self.settings.zab_settings();
         let timeout = match receiver.channel {
+            // On a link that only loses some packets, a waiting close would hold up a new one that could get through.
+            _ if is_close && !(Ground { world: self }).carries(message.from, message.to) => {
+                CLOSE_TIMEOUT
+            }
             // A server dials again by itself with its next vote.
             Channel::Election if matches!(message.body, Body::Wire(_, Packet::Open)) => {
                 return None;
@@ -64,7 +72,12 @@ impl World {
             why,
             is_news,
         };
-        self.begin(at, message.cause);
+        let (cause, from, to) = (message.cause, message.from, message.to);
+        // A close tells that the cut has ended a connection, so later packets at this cut are routine.
+        if is_close && why == Death::Cut {
+            self.network.mourn(from, to);
+        }
+        self.begin(at, cause);
         self.record(None, finding.into());
         let message = &mut self.network.flying[slot];
         message.stalled.0 = true;
@@ -102,6 +115,14 @@ impl World {
     }
 }
 
+impl InFlight {
+    /// Why a stalled packet is lost. Unless a server has left the connection, the sender's timeout has run out.
+    pub(in crate::sim) fn abandonment(&self) -> Option<Abandonment> {
+        let (receiver, _) = PeerEnd::reached_by(self).filter(|_| self.is_stalled())?;
+        Some((self.abandoned.0).unwrap_or(Abandonment::GaveUp(receiver.peer)))
+    }
+}
+
 impl Network {
     /// The stalled packets, in no order.
     pub(crate) fn stalled(&self) -> impl Iterator<Item = MessageId> {
@@ -109,12 +130,13 @@ impl Network {
             .filter_map(|message| message.is_stalled().then_some(message.id))
     }
 
-    /// A server has left a connection, so its stalled packets are lost.
+    /// A server has left a connection, so the stalled packets that `from` has sent over it are lost.
     pub(super) fn abandon_stalled(
         &mut self,
         now: Time,
         connection: ConnectionId,
         from: Endpoint,
+        cause: Abandonment,
         queue: &mut Queue,
     ) {
         let lane = self.flying.lane(connection, from);
@@ -122,7 +144,9 @@ impl Network {
             .filter(|slot| self.flying[*slot].is_stalled())
             .collect();
         for slot in stalled {
-            if let Some(doom) = &mut self.flying[slot].doom {
+            let message = &mut self.flying[slot];
+            message.abandoned.0.get_or_insert(cause);
+            if let Some(doom) = &mut message.doom {
                 doom.at = now;
             }
             self.schedule(slot, queue);

@@ -62,7 +62,7 @@ pub(crate) fn word(
     let why = match circumstance {
         // A step joins its reason with "because", and a link's new settings are no cause.
         Some(Circumstance::Link(link, usual)) => memory.map(|_| link_words(link, usual)),
-        _ => circumstance.and_then(|circumstance| circumstance.why(record.who?)),
+        _ => circumstance.and_then(|circumstance| circumstance.why(record)),
     };
     let why = why
         .or_else(|| reasons::reason(run?, record))
