@@ -110,8 +110,6 @@ impl<'a> Ground<'a> {
             (true, true) => {
                 (!self.carries(from, to) || !self.carries(to, from)).then_some(Obstacle::Loss)
             }
-            // A connection needs both ways.
-            _ if self.has_connections() => Some(Obstacle::Cut),
             (false, false) => Some(Obstacle::Cut),
             (false, true) => Some(Obstacle::Deaf),
             (true, false) => Some(Obstacle::Mute),

@@ -12,6 +12,10 @@ use super::survey::Survey;
 
 /// A script, and what the state line says at its end.
 const CASES: &[(&str, &str)] = &[
+    (
+        "servers 3; cut S1 -> S3; cut S2 -> S3; timeout S3; wait 40ms",
+        "S1 and S2 cannot answer S3. S3 keeps asking for votes, which restarts the election timers of S1 and S2.",
+    ),
     ("servers 1; until leader; crash S1", "No server is running."),
     (
         "servers 3; set no-op off; wait 1s; request S1; until S2 log 1; crash S1; timeout S2; wait 1s",
@@ -169,6 +173,41 @@ const CASES: &[(&str, &str)] = &[
 
 /// A script, what the state line says at its end, and a false sentence that is near at hand.
 const TRAPS: &[(&str, &str, &str)] = &[
+    (
+        "protocol zab; servers 3; until S3 leader; wait 100ms; cut S1 -> S3; cut S2 -> S3; request S3; until S1 log 1 and S2 log 1",
+        "S1 and S2 cannot answer S3",
+        "reaches no other server",
+    ),
+    (
+        "protocol zab; servers 3; until S3 leader; wait 100ms; cut S3 -> S1; cut S3 S2; wait 20ms",
+        "S2 is cut off from S3 and S1 does not hear S3",
+        "reaches no other server",
+    ),
+    (
+        "protocol zab; until S5 leader; wait 200ms; crash S5; until message LEADERINFO; isolate S4; wait 500ms",
+        "S1, S2 and S3 have elected S4, but S4 reaches no other server. They wait for S4 until init-limit runs out, within 500 ms.",
+        "sync-limit",
+    ),
+    (
+        "protocol zab; servers 3; until message LEADERINFO; cut S1 -> S3; cut S2 -> S3; wait 500ms",
+        "S1 and S2 cannot answer S3. They wait for S3 until init-limit runs out",
+        "reaches no other server",
+    ),
+    (
+        "protocol zab; servers 3; until message LEADERINFO; pause S3; wait 500ms",
+        "S1 and S2 have elected S3, but S3 is paused. They wait for S3 until init-limit runs out",
+        "reaches no other server",
+    ),
+    (
+        "protocol zab; servers 3; until message NEWLEADER; wait 10ms; isolate S3; wait 100ms",
+        "They wait for S3 until sync-limit runs out",
+        "init-limit",
+    ),
+    (
+        "seed 5; wait 353386us; crash S4; wait 69518us; request S1; wait 25394us; request S1; wait 7763us; request S1; wait 52732us; crash S1; wait 93940us; restart S4; wait 103763us; timeout S4; wait 33504us",
+        "S2, S3 and S4 stand for election, and each needs 3 votes. S2 has 1, S3 has 2 and S4 has 1.",
+        "S2 stands",
+    ),
     (
         "protocol etcd; servers 3; wait 1s; client A open S3; wait 200ms; client A put a 1; until key a on S3; hold m130; crash S1; crash S2; wait 20ms; timeout S3; wait 1ms",
         "A waits for S3 to answer `put a 1`.",

@@ -99,11 +99,13 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             has_chance(now, id, term, chance)?;
         }
         Claim::Rivals(ref rivals, need) => {
+            let term = now.outline(rivals[0].0).term;
+            ensure!(
+                awake()
+                    .filter(|id| now.is(&format!("{id} candidate and {id} term = {term}")))
+                    .eq(rivals.iter().map(|(id, _)| *id))
+            );
             for &(id, have) in rivals {
-                ensure!(
-                    now.outline(id).role == ServerRole::Candidate,
-                    now.outline(id).term == now.outline(rivals[0].0).term
-                );
                 ensure!(
                     have <= possible_votes(now, id),
                     need == groups(world, id)[0].len() / 2 + 1
@@ -130,6 +132,36 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                     .iter()
                     .all(|id| has_majority(world, *id, |voter| now.reaches(*id, voter)))
             );
+        }
+        Claim::HoldsBack(id, ref voters, ref cause) => {
+            now.exists(cause)?;
+            for &voter in voters {
+                ensure!(now.is(&format!("{id} candidate and {voter} voted {id}")));
+                let timer = |world: &World| {
+                    world
+                        .node(voter)?
+                        .rings_at(Timer::Raft(raft::Timer::Election))
+                };
+                let is_asked = |later: &World| {
+                    later
+                        .arrived()
+                        .is_some_and(|tag| (tag.from, tag.to) == (id.into(), voter.into()))
+                };
+                // The first request that the voter gets restarts its timer, unless a later term has begun.
+                let mut copy = world.clone();
+                let mut before = timer(&copy);
+                while now.runs_on
+                    && copy.step().is_some()
+                    && [id, voter].map(|id| copy.outline(id).unwrap().term)
+                        == [now.outline(id).term; 2]
+                {
+                    if is_asked(&copy) {
+                        ensure!(timer(&copy) != before);
+                        break;
+                    }
+                    before = timer(&copy);
+                }
+            }
         }
         Claim::WillStand {
             servers: ref candidates,
@@ -205,6 +237,16 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             !world.leads(id),
             has_epoch != (zab(world, id).phase() == Phase::Discovery)
         ),
+        Claim::Stranded {
+            ref followers,
+            leader,
+            ref cause,
+            deadline,
+        } => {
+            now.exists(cause)?;
+            ensure!(!has_leader(world), !cause.obstacles.is_empty());
+            super::connections::wait_in_vain(now, followers, leader, deadline)?;
+        }
         Claim::Leads(id) => ensure!(world.leads(id)),
         Claim::Ready(id, settled) => {
             let last = now.outline(id).last;

@@ -3,6 +3,7 @@
 use quorumscope_core::ids::{ClientId, ServerId};
 use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
+use quorumscope_core::view::claim::Limit;
 use quorumscope_core::zab::Channel;
 
 use super::Verdict;
@@ -30,6 +31,30 @@ pub(super) fn gives_up(
             (server, peer)
         ))
     );
+    Ok(())
+}
+
+pub(super) fn wait_in_vain(
+    now: &Experiment<'_>,
+    followers: &[ServerId],
+    leader: ServerId,
+    deadline: Option<(Duration, Limit)>,
+) -> Verdict {
+    let follows = |world: &World, id| world.outline(id).unwrap().leader == Some(leader);
+    for &id in followers {
+        ensure!(follows(now.world, id), !now.reaches(id, leader));
+        let Some((within, limit)) = deadline else {
+            continue;
+        };
+        ensure!(now.within(within + PRECISION, |later| !follows(later, id)));
+        let settings = *now.world.server(id).unwrap().zab().unwrap().settings();
+        let ticks = match limit {
+            Limit::Init => settings.init_limit,
+            Limit::Sync => settings.sync_limit,
+        };
+        // A slow clock stretches the limit.
+        ensure!(within < settings.tick.fraction(u64::from(ticks) * 3, 2));
+    }
     Ok(())
 }
 

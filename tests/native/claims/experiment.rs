@@ -36,13 +36,18 @@ pub(super) struct Past {
 }
 
 impl Past {
-    pub(super) fn note(&mut self, world: &World) {
+    /// A lone server applies a write within the command `request`.
+    pub(super) fn note_applied(&mut self, world: &World) {
         let server = world
             .touched()
             .and_then(|touched| world.server(touched.server));
         if let Some(server) = server.filter(|server| server.zab().is_none_or(Replica::is_serving)) {
             self.applied = self.applied.max(server.service().last_zxid());
         }
+    }
+
+    pub(super) fn note(&mut self, world: &World) {
+        self.note_applied(world);
         let touched = world.touched().map(|touched| touched.server);
         if let Some(leader) = touched.filter(|id| world.leads(*id)) {
             self.note_voters(world, leader);
@@ -359,9 +364,9 @@ impl Experiment<'_> {
                 Obstacle::Down => ensure!(self.world.outline(to).is_none()),
                 Obstacle::Paused => ensure!(self.node(to).is_paused()),
                 Obstacle::DiskFull => ensure!(self.node(to).disk().is_full()),
-                Obstacle::Cut => ensure!(there || back),
-                Obstacle::Deaf => ensure!(there),
-                Obstacle::Mute => ensure!(back),
+                Obstacle::Cut => ensure!(there, back),
+                Obstacle::Deaf => ensure!(there, !back),
+                Obstacle::Mute => ensure!(back, !there),
                 Obstacle::Loss => ensure!(self.loses_all(from, to) || self.loses_all(to, from)),
                 Obstacle::NewerLog => ensure!(log_end(to) > log_end(from)),
                 Obstacle::Priority => {
@@ -382,6 +387,10 @@ impl Experiment<'_> {
                     servers(self.world)
                         .all(|id| id == from || self.reaches(from, id) == reached.contains(&id))
                 );
+                let passes = |from, to| !self.is_cut(from, to) && !self.loses_all(from, to);
+                ensure!(servers(self.world).all(|id| {
+                    id == from || !self.is_awake(id) || passes(from, id) == passes(id, from)
+                }));
             }
         }
         Ok(())

@@ -39,6 +39,7 @@ mod pictures;
 mod recipes;
 mod remarks;
 mod survey;
+mod sync;
 mod workload;
 
 use std::ops::Range;
@@ -63,6 +64,7 @@ fn survey(protocol: Protocol, seeds: Range<u64>) -> Survey {
             survey.replay(&workload::fuzzed(protocol, seed), None);
             for variant in 0..3 {
                 survey.replay(&workload::few_acts(protocol, seed * 3 + variant), None);
+                survey.replay(&workload::one_way_cuts(protocol, seed * 3 + variant), None);
             }
         }
         survey

@@ -180,6 +180,7 @@ impl Survey {
                 execute(world, &timed.command).unwrap();
                 monitor.after_command(world);
                 moment.commands += 1;
+                moment.past.note_applied(world);
                 moment.past.closed.extend(clients::closed(world));
                 // Requests are too many to look at each closely.
                 if matches!(timed.command, Command::Client { .. }) && !is_short {

@@ -65,6 +65,25 @@ const ACTS: &[&str] = &[
     "add S4; add S6; reconfigure S1 S2 S3 learner S4",
 ];
 
+/// Mostly cuts of one direction, also during the election that another fault begins.
+const ONE_WAY_ACTS: &[&str] = &[
+    "cut S? -> S?; cut S? -> S?",
+    "cut S? -> leader",
+    "cut leader -> S?",
+    "cut S1 -> leader; cut S2 -> leader; cut S3 -> leader; cut S4 -> leader; request leader",
+    "cut leader -> S1; cut leader -> S2; cut leader -> S3; cut leader -> S4; request leader",
+    "cut S1 -> S!; cut S2 -> S!; cut S3 -> S!; cut S4 -> S!; cut S5 -> S!",
+    "cut S! -> S1; cut S! -> S2; cut S! -> S3; cut S! -> S4; cut S! -> S5",
+    "cut C? -> S?; cut S? -> C?",
+    "heal S? -> S?; heal S? -> S?",
+    "heal all",
+    "isolate S?",
+    "crash leader",
+    "crash S?; restart all",
+    "pause S?",
+    "request leader; client C? create /w- sequential; client C? put w 1",
+];
+
 const OPENING: &str = "client A create /e ephemeral; client A recipe lock /l; client B recipe lock /l; client A lock l; client B lock l; client B watch x";
 
 pub(super) fn fuzzed(protocol: Protocol, seed: u64) -> Recording {
@@ -83,6 +102,17 @@ pub(super) fn few_acts(protocol: Protocol, seed: u64) -> Recording {
 
 /// The same with a further line in the header.
 pub(super) fn few_acts_with(protocol: Protocol, seed: u64, line: &str) -> Recording {
+    draw_acts(protocol, seed, line, ACTS, 400_000)
+}
+
+/// Acts that cut links one way. With every second seed, they begin during the first election.
+pub(super) fn one_way_cuts(protocol: Protocol, seed: u64) -> Recording {
+    let calm = [400_000, 35_000 + seed as usize * 7_919 % 50_000][seed as usize % 2];
+    draw_acts(protocol, seed, "", ONE_WAY_ACTS, calm)
+}
+
+/// The opening comes after `calm` microseconds, and the first act after as many more.
+fn draw_acts(protocol: Protocol, seed: u64, line: &str, acts: &[&str], calm: usize) -> Recording {
     let mut random = Random::new(seed, Stream::Network);
     let mut below = |bound: usize| Bits(random.draw()).below(bound as u64) as usize;
     let servers = [1, 2, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7][below(12)];
@@ -104,7 +134,7 @@ pub(super) fn few_acts_with(protocol: Protocol, seed: u64, line: &str) -> Record
     let mut act = if below(2) == 0 { OPENING } else { "" }.to_owned();
     for step in 0..3 + below(6) {
         let pause = if step < 2 {
-            400_000
+            calm
         } else {
             let longest = [20_000, 200_000, 800_000][below(3)];
             below(longest)
@@ -122,7 +152,7 @@ pub(super) fn few_acts_with(protocol: Protocol, seed: u64, line: &str) -> Record
                 });
             }
         }
-        act = ACTS[below(ACTS.len())]
+        act = acts[below(acts.len())]
             .replace("C?", ["A", "B"][below(2)])
             .replace("S!", &format!("S{}", 1 + below(servers)));
         while act.contains("S?") {

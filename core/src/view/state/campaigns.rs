@@ -38,10 +38,13 @@ pub(super) fn without_leader(ground: Ground<'_>) -> Vec<Claim> {
         && rivals
             .iter()
             .all(|id| ground.groups(*id) == ground.groups(first));
-    if can_still_win(ground, first) {
+    let tally = || {
         let votes = rivals.iter().map(|id| (*id, granted(ground, *id).have));
+        Claim::Rivals(votes.collect(), count.need)
+    };
+    if can_still_win(ground, first) {
         return vec![if is_contest {
-            Claim::Rivals(votes.collect(), count.need)
+            tally()
         } else {
             stands(ground, first, Chance::Votes(count))
         }];
@@ -61,13 +64,34 @@ pub(super) fn without_leader(ground: Ground<'_>) -> Vec<Claim> {
     };
     let failure = if is_contest && rivals.iter().all(has_lost_to_rivals) {
         Claim::SplitVote(rivals)
+    } else if is_contest && rivals.iter().any(|id| could_win(ground, *id)) {
+        tally()
     } else {
         stands(ground, first, chance(ground, first))
     };
-    let again = next_to_stand(ground)
+    let sequel = holds_back(ground, first).or_else(|| {
+        let (wait, id) = *next_to_stand(ground).first()?;
+        Some(will_stand(ground, vec![id], wait, Chance::Unknown))
+    });
+    [failure].into_iter().chain(sequel).collect()
+}
+
+/// A voter restarts its election timer whenever it grants its vote (Raft, Figure 2). A candidate that hears no answer keeps
+/// asking, so it can hold back every other campaign.
+fn holds_back(ground: Ground<'_>, candidate: ServerId) -> Option<Claim> {
+    let mut voters = ground.voters(candidate);
+    voters.retain(|id| {
+        ground.obstacle(candidate, *id) == Some(Obstacle::Mute)
+            && ballot(ground, candidate, *id) == Some(Ballot::Unanswered)
+            && ground.term(*id) == ground.term(candidate)
+            && ground.raft(*id).and_then(AnyReplica::voted_for) == Some(candidate)
+    });
+    voters
         .first()
-        .map(|(wait, id)| will_stand(ground, vec![*id], *wait, Chance::Unknown));
-    [failure].into_iter().chain(again).collect()
+        .filter(|_| !ground.is_pre_candidate(candidate))?;
+    let mut able = ground.awake().filter(|id| could_win(ground, *id));
+    let cause = ground.cause(candidate, |voter| ground.fault(candidate, voter));
+    (able.all(|id| voters.contains(&id))).then_some(Claim::HoldsBack(candidate, voters, cause))
 }
 
 /// A server that campaigns, or soon will, although there is a leader.

@@ -65,6 +65,8 @@ pub enum Claim {
     Rivals(Vec<(ServerId, usize)>, usize),
     /// Nothing but their rivals keeps these candidates from winning their term.
     SplitVote(Vec<ServerId>),
+    /// Under Raft: a candidate does not hear the votes of these servers, and they include all that could win.
+    HoldsBack(ServerId, Vec<ServerId>, Cause),
     /// The servers begin to campaign within this time.
     WillStand {
         servers: Vec<ServerId>,
@@ -83,6 +85,14 @@ pub enum Claim {
     Votes(ServerId, Count, usize),
     /// Under Zab: the server is elected. A majority may have accepted its epoch already.
     Elected { leader: ServerId, has_epoch: bool },
+    /// Under Zab: the followers have elected a server that they have no working link to, or that is paused.
+    Stranded {
+        followers: Vec<ServerId>,
+        leader: ServerId,
+        cause: Cause,
+        /// The time within which they have all left that server, and the limit that ends the longest wait.
+        deadline: Option<(Duration, Limit)>,
+    },
 
     /// The only thing to say of a leader.
     Leads(ServerId),
@@ -256,6 +266,8 @@ impl Claim {
             Self::NoneRunning(cause)
             | Self::NoElection(_, cause)
             | Self::Favourite(_, cause)
+            | Self::HoldsBack(_, _, cause)
+            | Self::Stranded { cause, .. }
             | Self::Powerless { cause, .. }
             | Self::CannotCommit { cause, .. }
             | Self::Faults(cause) => Some(cause),
@@ -286,6 +298,13 @@ pub struct Count {
     pub group: Group,
     /// Whether the cluster also has servers that are not in the group.
     pub has_others: bool,
+}
+
+/// The setting that limits a Zab learner's wait for its leader.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Limit {
+    Init,
+    Sync,
 }
 
 /// What a leader without open entries is said to have committed.

@@ -170,7 +170,9 @@ impl<'a> Ground<'a> {
         let kinds = || obstacles.iter().map(|(.., obstacle)| *obstacle);
         let is_partition = kinds().any(|kind| kind == Obstacle::Cut)
             && kinds().all(|kind| matches!(kind, Obstacle::Cut | Obstacle::Down));
-        let reached = is_partition.then(|| {
+        // A server that reaches a peer one way only neither reaches that peer nor fails to.
+        let is_symmetric = |peer| self.carries(of, peer) == self.carries(peer, of);
+        let reached = (is_partition && self.awake().all(is_symmetric)).then(|| {
             self.awake()
                 .filter(|peer| *peer != of && self.talk(of, *peer))
                 .collect::<Vec<_>>()
@@ -196,6 +198,8 @@ impl<'a> Ground<'a> {
         let is_stopped = move |message: &InFlight| {
             message.held
                 || message.is_stalled() && !has_failed(message.from)
+                // A close can wait for as long as its link is cut.
+                || message.is_stalled() && matches!(message.body, Body::Wire(_, Packet::Closed))
                 || message.is_doomed()
                     && !self.carries(message.from, message.to)
                     && !has_failed(message.from)

@@ -1,14 +1,17 @@
 //! Under Zab: votes, and what a leader that is elected still needs before it may lead.
 
-use super::claim::{Chance, Claim};
+use super::claim::{Chance, Claim, Limit};
 use super::delays;
 use super::election::{chance, could_win};
 use super::ground::{Ground, Obstacle};
 use crate::ids::ServerId;
+use crate::machine::Timer;
 use crate::server::PeerMessage;
-use crate::zab::{Message, Phase, Replica, ServerState, ToLearner, Vote};
+use crate::sim::Body;
+use crate::time::Duration;
+use crate::zab::{self, Channel, Message, Phase, Replica, ServerState, ToLearner, Vote};
 
-/// An election that goes on and can end.
+/// An election that goes on and can end, or else the wait that holds it up.
 pub(super) fn under_way(ground: Ground<'_>) -> Option<Claim> {
     let vote = |id| ground.zab(id)?.vote();
     let best = |state| {
@@ -27,7 +30,14 @@ pub(super) fn under_way(ground: Ground<'_>) -> Option<Claim> {
             has_epoch: ground.zab(leader)?.phase() == Phase::Synchronisation,
         });
     }
-    let best = best(ServerState::Looking)?;
+    let is_free = |id| ground.zab(id).map(Replica::state) == Some(ServerState::Looking);
+    let best = best(ServerState::Looking);
+    if best.is_none_or(|best| !ground.decide(best.leader, is_free))
+        && let Some(claim) = ground.awake().find_map(|id| stranded(ground, id))
+    {
+        return Some(claim);
+    }
+    let best = best?;
     let supports = |voter| {
         ground.is_awake(voter) && vote(voter).is_some_and(|vote| vote.leader == best.leader)
     };
@@ -44,6 +54,65 @@ pub(super) fn under_way(ground: Ground<'_>) -> Option<Claim> {
         looks_decided && *voter != best.leader && supports(*voter) && !is_counted
     });
     Some(Claim::Votes(best.leader, count, uncounted.len()))
+}
+
+/// The voters that wait in vain for the same leader as `follower`, and so take part in no other election.
+fn stranded(ground: Ground<'_>, follower: ServerId) -> Option<Claim> {
+    let leader = ground.zab(follower)?.leader()?;
+    ground.zab(leader).filter(|_| !could_win(ground, leader))?;
+    let mut followers = ground.voters(leader);
+    followers.retain(|id| {
+        *id != leader
+            && ground.is_awake(*id)
+            && ground.zab(*id).and_then(Replica::leader) == Some(leader)
+            && !(ground.is_awake(leader) && ground.talk(leader, *id))
+    });
+    followers.first()?;
+    let waits = followers.iter().map(|id| time_left(ground, *id, leader));
+    Some(Claim::Stranded {
+        deadline: waits.reduce(|one, other| Some(one?.max(other?)))?,
+        cause: ground.cause(leader, |voter| ground.fault(leader, voter)),
+        followers,
+        leader,
+    })
+}
+
+/// When a follower gives up on its leader, if no message of that leader can start the wait again.
+fn time_left(ground: Ground<'_>, id: ServerId, leader: ServerId) -> Option<(Duration, Limit)> {
+    let is_under_way = |from: ServerId, to: ServerId| {
+        ground.moving().any(|message| {
+            (message.from, message.to) == (from.into(), to.into())
+                && matches!(message.body, Body::Wire(wire, _) if wire.channel != Channel::Election)
+        })
+    };
+    let may_send = ground.is_awake(leader)
+        && ground.carries(leader, id)
+        && (is_under_way(id, leader)
+            || ground.is_writing(leader)
+            || ground.has_backlog(leader)
+            || may_gather_quorum(ground, leader));
+    if may_send || is_under_way(leader, id) || ground.has_backlog(id) {
+        return None;
+    }
+    let due = (ground.world.node(id)?).rings_at(Timer::Zab(zab::Timer::Silence))?;
+    let limit = if ground.zab(id)?.has_leaders_history() {
+        Limit::Sync
+    } else {
+        Limit::Init
+    };
+    Some((due.since(ground.world.now()), limit))
+}
+
+/// Whether an elected server may still get the answers that end its present phase.
+fn may_gather_quorum(ground: Ground<'_>, id: ServerId) -> bool {
+    ground.decide(id, |voter| {
+        let fault = ground.fault(id, voter);
+        fault.is_none()
+            || fault == Some(Obstacle::DiskFull) && !ground.is_writing(voter)
+            || (ground.zab(id))
+                .is_some_and(|replica| replica.gathered().any(|other| other == voter))
+            || ground.between(voter, id).next().is_some()
+    })
 }
 
 /// Every voter adopts the best vote that it hears, so one server that cannot lead keeps the others from leading, too.
@@ -103,13 +172,6 @@ pub(super) fn is_undecided(ground: Ground<'_>, id: ServerId) -> bool {
     let Some(replica) = ground.zab(id) else {
         return false;
     };
-    let may_confirm = |voter| {
-        let fault = ground.fault(id, voter);
-        fault.is_none()
-            || fault == Some(Obstacle::DiskFull) && !ground.is_writing(voter)
-            || replica.gathered().any(|other| other == voter)
-            || ground.between(voter, id).next().is_some()
-    };
     let is_synchronising =
         replica.state() == ServerState::Leading && replica.phase() == Phase::Synchronisation;
     let has_news = |peer| {
@@ -122,7 +184,7 @@ pub(super) fn is_undecided(ground: Ground<'_>, id: ServerId) -> bool {
         && replica
             .leader()
             .is_some_and(|leader| ground.between(leader, id).next().is_some());
-    is_synchronising && ground.decide(id, may_confirm)
+    is_synchronising && may_gather_quorum(ground, id)
         || is_changing
         || ground.awake().any(|peer| {
             has_news(peer)

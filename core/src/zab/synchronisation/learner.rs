@@ -56,7 +56,7 @@ impl<T: Payload> Replica<T> {
     }
 
     /// Whether this learner has received everything up to NEWLEADER.
-    pub(in crate::zab) fn has_leaders_history(&self) -> bool {
+    pub(crate) fn has_leaders_history(&self) -> bool {
         self.learning().is_some_and(|it| match &it.stage {
             LearnerStage::UpToDate { .. } => true,
             LearnerStage::Syncing(staging) => staging.new_leader.is_some(),

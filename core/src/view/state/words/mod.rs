@@ -7,7 +7,7 @@ pub(super) mod delays;
 mod locks;
 
 use super::claim::{
-    Cause, Chance, Claim, Count, Group, Hitch, Leader, Obstacle, Position, Postponed, Power,
+    Cause, Chance, Claim, Count, Group, Hitch, Leader, Limit, Obstacle, Position, Postponed, Power,
     Sequel, SessionEnd, Settled, Silence, Statement,
 };
 use super::ground::Ground;
@@ -96,6 +96,11 @@ impl Ground<'_> {
                 let none = format!(", so {none} has {majority}.");
                 words!["The votes are split between ", &rivals[..], none]
             }
+            Claim::HoldsBack(id, ref voters, _) => {
+                let timers = verb(voters.len(), "timer of ", "timers of ");
+                let restart = " keeps asking for votes, which restarts the election ";
+                words![id, restart, timers, &voters[..], "."]
+            }
             Claim::WillStand {
                 ref servers,
                 within: wait,
@@ -133,6 +138,25 @@ impl Ground<'_> {
                 };
                 let must = " is elected. Before it leads, a majority must ";
                 words![id, must, epoch, "have the same history."]
+            }
+            Claim::Stranded {
+                ref followers,
+                leader,
+                ref cause,
+                deadline,
+            } => {
+                let verb = |one, many| verb(followers.len(), one, many);
+                let until = deadline.map(|(within, limit)| {
+                    let limit = match limit {
+                        Limit::Init => " until init-limit",
+                        Limit::Sync => " until sync-limit",
+                    };
+                    words![limit, " runs out, within ", within]
+                });
+                let elected = words![&followers[..], verb(" has", " have"), " elected ", leader];
+                let wait = words![verb(". It waits", ". They wait"), " for ", leader];
+                let why = self.because(cause, leader);
+                words![elected, ", but ", why, wait, until.unwrap_or_default(), "."]
             }
             Claim::Leads(leader) => words![leader, " leads."],
             Claim::Ready(leader, Settled::Unsaid) => {
