@@ -99,9 +99,11 @@ fn count(syncs: &mut BTreeMap<&'static str, usize>, records: &[Record]) {
 
 #[test]
 fn servers_agree_and_serve_after_the_faults_of_each_of_many_runs() {
-    let runs = sample::size(20, 1_000);
+    // TRUNC is rare, and seed 26 is the first that has one.
+    let seeds = sample::size(10..30, 0..1_000);
+    let runs = seeds.end - seeds.start;
     let (mut syncs, mut slowest) = (BTreeMap::new(), Duration::ZERO);
-    for seed in 0..runs {
+    for seed in seeds {
         let mut storm = Storm::zab(seed, Rules::default());
         storm.world.observe(true);
         storm.rage_while(|_| false);

@@ -39,17 +39,17 @@ const MISSED: [(&str, &str, u64, u64); 7] = [
         "replay_log_before_election",
         "committed_log_durability",
         100,
-        4,
+        9,
     ),
     ("newleader_after_payload", "prefix_consistency", 100, 1),
     (
         "log_before_newleader_ack",
         "committed_log_durability",
         100,
-        5,
+        12,
     ),
-    ("contiguous_committed_log", "total_order", 400, 27),
-    ("full_stop_on_step_down", "local_primary_order", 400, 17),
+    ("contiguous_committed_log", "total_order", 400, 282),
+    ("full_stop_on_step_down", "local_primary_order", 400, 179),
 ];
 
 #[test]
@@ -69,7 +69,7 @@ fn each_rule_switched_off_turns_its_invariant_red_under_zab() {
 fn what_a_missing_rule_leads_to_in_the_end_is_red_too_under_zab() {
     let mut red = BTreeSet::new();
     for (rule, _, _, known) in MISSED {
-        // An ephemeral znode without its owner is rare, and seed 42 is the first that has one.
+        // An ephemeral znode without its owner is rare, and seed 42 has one.
         for seed in sample::size(42..43, 0..100).chain([known]) {
             let mut storm = Storm::zab(seed, without(rule));
             storm.rage_while(|_| true);
