@@ -32,6 +32,52 @@ pub(crate) struct DirectWrite {
     pub(crate) committed: Option<EventId>,
 }
 
+/// The direct writes of a run. They are indexed, so that an event of a burst visits only the writes that it concerns.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct DirectWrites {
+    pub(super) all: Vec<DirectWrite>,
+    /// The places in `all`, in the order of the writes' positions.
+    by_position: Vec<usize>,
+    /// The places of the writes whose decision has changed, in the order of the changes.
+    decided: Vec<usize>,
+    /// No undecided write has a lower term than this.
+    lowest_term: u64,
+    /// No undecided write has a lower position than this.
+    lowest_position: u64,
+}
+
+impl DirectWrites {
+    pub(super) fn push(&mut self, write: DirectWrite) {
+        let Proposal { id, position, .. } = write.entry;
+        self.by_position
+            .insert(self.count_through(position), self.all.len());
+        self.lowest_term = self.lowest_term.min(id.term);
+        self.lowest_position = self.lowest_position.min(position);
+        self.all.push(write);
+    }
+
+    fn count_through(&self, position: u64) -> usize {
+        (self.by_position).partition_point(|place| self.all[*place].entry.position <= position)
+    }
+
+    /// The places of the writes at the positions from `first` to `last`.
+    pub(crate) fn places_at(&self, (first, last): (u64, u64)) -> &[usize] {
+        let places = &self.by_position[..self.count_through(last)];
+        &places[places.partition_point(|place| self.all[*place].entry.position < first)..]
+    }
+
+    pub(crate) fn decided(&self) -> &[usize] {
+        &self.decided
+    }
+
+    fn decide(&mut self, place: usize, decision: Decision, event: EventId) {
+        let write = &mut self.all[place];
+        write.decision = Some(decision);
+        write.committed = (decision == Decision::Committed).then_some(event);
+        self.decided.push(place);
+    }
+}
+
 impl World {
     /// Hands a write to a server that believes that it leads. By default, the run's third request writes `x = 3`.
     pub(crate) fn write_directly(
@@ -41,7 +87,7 @@ impl World {
     ) -> Result<(), Impossible> {
         self.check_ability(Ability::DirectWrites, "a request without a client")?;
         self.check_awake(server)?;
-        let number = self.direct_writes.len() as u32 + 1;
+        let number = self.direct_writes().len() as u32 + 1;
         let assignment =
             named.unwrap_or_else(|| Assignment::numbered(self.requested_writes().len() + 1));
         let (node, mut outputs) = (&mut self.nodes[server.position()], Vec::new());
@@ -138,36 +184,60 @@ impl World {
     /// Notes what a leader's commit or a server's snapshot means for the direct writes.
     pub(super) fn decide_direct_writes(&mut self, leader: ServerId, fact: &Fact) {
         if let Some(last) = fact.snapshot_through() {
-            let writes = Arc::make_mut(&mut self.direct_writes).iter_mut();
-            for write in writes.filter(|write| write.entry.position <= last) {
-                write.decision.get_or_insert(Decision::Hidden);
+            let writes = Arc::make_mut(&mut self.direct_writes);
+            for place in writes.places_at((writes.lowest_position, last)).to_vec() {
+                if writes.all[place].decision.is_none() {
+                    writes.decide(place, Decision::Hidden, self.event);
+                }
             }
+            writes.lowest_position = writes.lowest_position.max(last + 1);
         }
         let gist = fact.gist();
         let (FactKind::Commit | FactKind::Victory, Some(positions)) = (gist.kind, gist.positions)
         else {
             return;
         };
-        for place in 0..self.direct_writes.len() {
-            let write = self.direct_writes[place];
-            if write.decision != Some(Decision::Committed)
-                && let Some(decision) = write.entry.decide(write.decision, self, leader, positions)
+        // A commit can overrule the writes of earlier terms at any position.
+        let term = self.outline(leader).map_or(0, |outline| outline.term);
+        let may_overrule = self.direct_writes.lowest_term < term;
+        let concerned = if may_overrule {
+            (0, u64::MAX)
+        } else {
+            positions
+        };
+        let mut lowest_term = term;
+        for place in self.direct_writes.places_at(concerned).to_vec() {
+            let DirectWrite {
+                entry,
+                decision: known,
+                ..
+            } = self.direct_writes.all[place];
+            if known != Some(Decision::Committed)
+                && let Some(decision) = entry.decide(known, self, leader, positions)
             {
-                let write = &mut Arc::make_mut(&mut self.direct_writes)[place];
-                write.decision = Some(decision);
-                write.committed = (decision == Decision::Committed).then_some(self.event);
+                Arc::make_mut(&mut self.direct_writes).decide(place, decision, self.event);
+            } else if known.is_none() {
+                lowest_term = lowest_term.min(entry.id.term);
             }
+        }
+        if may_overrule {
+            Arc::make_mut(&mut self.direct_writes).lowest_term = lowest_term;
         }
     }
 
     /// The direct writes of the run, in order.
     pub(crate) fn direct_writes(&self) -> &[DirectWrite] {
+        &self.direct_writes.all
+    }
+
+    pub(crate) fn direct_write_index(&self) -> &DirectWrites {
         &self.direct_writes
     }
 
     /// The direct writes that the command `request` has made.
     pub(crate) fn requested_writes(&self) -> &[DirectWrite] {
-        &self.direct_writes[self.direct_writes.partition_point(|write| write.is_given)..]
+        let writes = self.direct_writes();
+        &writes[writes.partition_point(|write| write.is_given)..]
     }
 
     /// What the entry at an index or zxid of a server's log writes, if it is a direct write.
@@ -178,7 +248,7 @@ impl World {
     }
 
     pub(crate) fn direct_write(&self, number: u32) -> Option<&DirectWrite> {
-        self.direct_writes.get((number as usize).checked_sub(1)?)
+        self.direct_writes().get((number as usize).checked_sub(1)?)
     }
 
     /// Whether a direct write waits for its leader's next heartbeat or ping.

@@ -81,7 +81,7 @@ pub struct World {
     pub(super) queue: Queue,
     pub(super) roster: Roster,
     pub(super) file_server: Option<Arc<FileServer>>,
-    pub(super) direct_writes: Arc<Vec<super::DirectWrite>>,
+    pub(super) direct_writes: Arc<super::direct::DirectWrites>,
     /// The event that is happening, or happened last.
     pub(super) event: EventId,
     /// The latest recorded event that led to it.
@@ -577,7 +577,7 @@ impl World {
         {
             self.past.skipped_write = Some((id, skipped.number(), applied.number()));
         }
-        if !self.direct_writes.is_empty() {
+        if !self.direct_writes().is_empty() {
             self.decide_direct_writes(id, &fact);
         }
         self.record(Some(id.into()), fact);

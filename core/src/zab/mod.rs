@@ -357,6 +357,11 @@ impl<T: Payload> Replica<T> {
         self.disk.queued()
     }
 
+    /// The queued transaction with this zxid. A burst makes the queue too long for a scan.
+    pub(crate) fn queued_at(&self, zxid: Zxid) -> Option<&Entry<T>> {
+        self.disk.queued_at(zxid)
+    }
+
     /// The disk with everything that was handed to it.
     pub const fn disk(&self) -> &Durable<T> {
         self.disk.image()

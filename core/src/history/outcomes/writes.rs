@@ -1,10 +1,13 @@
 //! Follows each direct write until it is committed, or until it is lost and has left every log.
 
 use super::{Scene, Timeline};
+use crate::explain::Explain;
+use crate::gist::FactKind;
 use crate::ids::{Endpoint, EventId, ServerId};
 use crate::raft::{RaftFact, SnapshotFact, Variant};
 use crate::sim::fate::Decision;
 use crate::sim::{DirectWrite, Fact, Node, Record, World, WorldFact};
+use crate::sorting::SharedSort;
 use crate::view::causes::Naming;
 use crate::view::direct::{Confirmation, Loss, WriteEnd};
 use crate::zab::ZabFact;
@@ -26,6 +29,8 @@ pub(in crate::history) struct Writes {
     stages: Vec<Timeline<Stage>>,
     /// The places of the writes whose latest stage may not be final.
     open: Vec<usize>,
+    /// How many of the world's decisions the stages have taken in.
+    decisions: usize,
     /// The events at which a write has got a new outcome.
     ends: Timeline<()>,
 }
@@ -45,22 +50,48 @@ impl Writes {
     /// Returns the uncommitted writes that have just left a log, each with the server.
     pub(super) fn hear<'a>(&mut self, scene: &Scene<'a>) -> Vec<(ServerId, &'a DirectWrite)> {
         let (writes, event) = (scene.world.direct_writes(), scene.world.event());
-        let has_new = self.stages.len() < writes.len();
-        while self.stages.len() < writes.len() {
-            self.open.push(self.stages.len());
-            self.stages.push(Timeline::default());
-        }
         let mut dropped = Vec::new();
-        if self.open.is_empty() || !(has_new || scene.records.iter().any(may_matter)) {
+        if writes.is_empty() {
             return dropped;
         }
-        self.open.retain(|place| {
-            let (write, stages) = (&writes[*place], &mut self.stages[*place]);
+        // Only these writes can have a new stage. A visit to every open write would make a burst cost quadratic time.
+        let index = scene.world.direct_write_index();
+        let mut changed = index.decided()[self.decisions..].to_vec();
+        self.decisions = index.decided().len();
+        while self.stages.len() < writes.len() {
+            self.open.push(self.stages.len());
+            changed.push(self.stages.len());
+            self.stages.push(Timeline::default());
+        }
+        let mut commits = Vec::new();
+        for record in scene.records {
+            let gist = record.fact.gist();
+            match (gist.kind, gist.positions) {
+                (FactKind::Append, Some(positions)) => {
+                    changed.extend_from_slice(index.places_at(positions));
+                }
+                (FactKind::Commit | FactKind::Victory, Some((_, last))) => {
+                    commits.push((last, record));
+                }
+                _ => {}
+            }
+        }
+        if (scene.records.iter()).any(|record| may_replace_log(scene.world, &record.fact)) {
+            self.open.retain(|place| {
+                let latest = self.stages[*place].until(event).next();
+                !latest.is_some_and(|stage| stage.is_final)
+            });
+            changed.extend_from_slice(&self.open);
+        }
+        changed.shared_sort();
+        changed.dedup();
+        for place in changed {
+            let (write, stages) = (&writes[place], &mut self.stages[place]);
             let before = stages.until(event).next().cloned().unwrap_or_default();
             if before.is_final {
-                return false;
+                continue;
             }
-            let stage = before.next(scene, write);
+            let stage = before.next(scene, &commits, write);
             let left = before
                 .holders
                 .iter()
@@ -72,8 +103,7 @@ impl Writes {
             if stage != before {
                 stages.push(event, stage);
             }
-            true
-        });
+        }
         dropped
     }
 
@@ -83,26 +113,22 @@ impl Writes {
         Self {
             ends: self.ends.up_to(event),
             open: (0..stages.len()).collect(),
+            decisions: 0,
             stages,
         }
     }
 }
 
-/// Whether a record may tell of a change of a log, or of a decision.
-fn may_matter(record: &Record) -> bool {
-    match &record.fact {
-        Fact::Raft(RaftFact::Appended { .. } | RaftFact::Committed { .. })
-        | Fact::Zab(
-            ZabFact::ProposalAccepted { .. }
-            | ZabFact::UpToDate { .. }
-            | ZabFact::Committed { .. }
-            | ZabFact::Established { .. },
-        )
+/// Whether a fact may change a log at positions that it does not name.
+fn may_replace_log(world: &World, fact: &Fact) -> bool {
+    match fact {
+        Fact::Zab(ZabFact::UpToDate { .. } | ZabFact::Established { .. })
         | Fact::World(
             WorldFact::Crashed { .. } | WorldFact::Restarted { .. } | WorldFact::Wiped { .. },
         ) => true,
-        Fact::Diagnosis(finding) => finding.direct_write().is_some(),
-        fact => may_delete(fact),
+        // In correct Raft, a server's own snapshot covers only committed writes.
+        _ if fact.snapshot_through().is_some() => world.may_commit_overruled(),
+        _ => may_delete(fact),
     }
 }
 
@@ -115,7 +141,8 @@ const fn may_delete(fact: &Fact) -> bool {
 }
 
 impl Stage {
-    fn next(&self, scene: &Scene<'_>, write: &DirectWrite) -> Self {
+    /// `commits` are the scene's commits in order, each with its last position.
+    fn next(&self, scene: &Scene<'_>, commits: &[(u64, &Record)], write: &DirectWrite) -> Self {
         let world = scene.world;
         let servers = || world.nodes().iter().map(Node::id);
         let holders: Vec<_> = servers()
@@ -136,13 +163,15 @@ impl Stage {
         let end = match (write.decision, &self.end) {
             // A given write may have reached a majority, or have been committed, before the run began.
             _ if write.is_given => None,
-            (Some(Decision::Committed), _) => records.find_map(|record| {
-                let confirmation = confirmation(world, record, write.entry.position)?;
-                Some((
-                    record.clone(),
-                    WriteEnd::Committed(Naming::of(world), confirmation),
-                ))
-            }),
+            (Some(Decision::Committed), _) => {
+                let position = write.entry.position;
+                let later = &commits[commits.partition_point(|(last, _)| *last < position)..];
+                later.first().and_then(|(_, record)| {
+                    let confirmation = confirmation(world, record, position)?;
+                    let end = WriteEnd::Committed(Naming::of(world), confirmation);
+                    Some(((*record).clone(), end))
+                })
+            }
             (Some(Decision::Overruled), None)
                 if holders.is_empty() || !world.may_commit_overruled() =>
             {

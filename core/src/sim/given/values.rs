@@ -104,9 +104,9 @@ impl World {
             for place in 0..given.log().len() {
                 let (id, position) = given.locate(place);
                 if let Some(assignment) = given.assignment(place)
-                    && writes.iter().all(|write| write.entry.id != id)
+                    && writes.all.iter().all(|write| write.entry.id != id)
                 {
-                    let number = writes.len() as u32 + 1;
+                    let number = writes.all.len() as u32 + 1;
                     let call = Some(CallKey::direct(number));
                     // No leader will report the commit of an entry below its given commit index.
                     let is_committed = servers.iter().any(|holder| {
@@ -130,7 +130,10 @@ impl World {
     pub(super) fn given_entries(&self, given: &Given) -> Vec<GivenEntry> {
         let entry = |place| {
             let (id, position) = given.locate(place);
-            let write = self.direct_writes.iter().find(|write| write.entry.id == id);
+            let write = self
+                .direct_writes()
+                .iter()
+                .find(|write| write.entry.id == id);
             let write = write.map(|write| Numbered {
                 number: write.number,
                 assignment: write.assignment,

@@ -84,7 +84,7 @@ impl Hash for World {
             file_server.hash(state);
         }
         // Only the number of the next one decides the future.
-        HashedIfSet(direct_writes.len() as u64).hash(state);
+        HashedIfSet(direct_writes.all.len() as u64).hash(state);
         if roster.is_in_use() {
             roster.hash(state);
         }

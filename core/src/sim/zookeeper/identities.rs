@@ -28,15 +28,10 @@ impl World {
             .zab_log(server)?
             .iter_from(|other| other >= zxid)
             .next();
-        let queued = self
-            .server(server)
-            .and_then(|server| server.zab())
-            .into_iter()
-            .flat_map(zab::Replica::queued);
+        let queued = || self.server(server)?.zab()?.queued_at(zxid);
         let txn = &entry
-            .into_iter()
-            .chain(queued)
-            .find(|entry| entry.zxid == zxid)?
+            .filter(|entry| entry.zxid == zxid)
+            .or_else(queued)?
             .txn;
         Some(LogEntry {
             id: zab_id(zxid),

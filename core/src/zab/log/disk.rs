@@ -93,6 +93,11 @@ impl<T: Payload> Disk<T> {
         self.queue.iter().map(|(entry, _)| entry)
     }
 
+    pub(in crate::zab) fn queued_at(&self, zxid: Zxid) -> Option<&Entry<T>> {
+        let place = (self.queue).binary_search_by_key(&zxid, |(entry, _)| entry.zxid);
+        Some(&self.queue[place.ok()?].0)
+    }
+
     /// Hands all queued transactions over in one write.
     pub(in crate::zab) fn write_queue(&mut self, out: &mut Vec<Output<T>>) {
         if self.queue.is_empty() {
