@@ -1,4 +1,7 @@
-//! Whether time and memory grow no faster than the job: with pipelined or uncommitted requests, with servers, and while nothing happens.
+//! Whether time and memory grow no faster than the job: with pipelined requests and bursts, with servers, and while nothing happens.
+
+#[path = "../native/growth/bursts.rs"]
+mod bursts;
 
 use std::process::{Command, ExitCode};
 use std::time::Instant;
@@ -84,18 +87,17 @@ fn main() -> ExitCode {
                 MAX_REQUESTS_RATIO,
             );
         }
-        let [few, many] = [1_000, 10_000].map(|count| {
-            measure(&format!(
-                "protocol {protocol}\nservers 5\nuntil leader and caught up\nwait 100ms\n{}{}wait 2s",
-                "crash follower\n".repeat(3),
-                "request leader\n".repeat(count)
-            ))
-        });
-        report(
-            &format!("{protocol}, ten times the uncommitted requests"),
-            many.0 / few.0,
-            MAX_REQUESTS_RATIO,
-        );
+        for (name, before, after) in bursts::BURSTS {
+            let [few, many] = [1_000, 10_000].map(|count| {
+                let burst = "request leader\n".repeat(count);
+                measure(&(bursts::cluster(protocol, before) + &burst + after))
+            });
+            report(
+                &format!("{protocol}, ten times the requests that are {name}"),
+                many.0 / few.0,
+                MAX_REQUESTS_RATIO,
+            );
+        }
     }
     let [few, many] = [9, 90].map(|servers| {
         let (seconds, messages) =

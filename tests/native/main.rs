@@ -19,6 +19,7 @@ mod forms;
 mod fuzz;
 mod given;
 mod goals;
+mod growth;
 mod headless;
 mod impossible;
 mod inside;

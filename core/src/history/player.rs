@@ -330,12 +330,21 @@ impl Player {
     }
 
     fn act(&mut self, command: &Command) -> Result<String, RunError> {
-        // An act that is refused must not leave a branch behind.
-        script::execute(&mut self.world().clone(), command)?;
+        let forks = self.past.is_some() || !self.branch().program.is_finished();
+        let is_settled = self.world().next_event_at() != Some(self.now());
+        let is_write = matches!(
+            command,
+            Command::DirectWrite { .. } | Command::NamedWrite { .. }
+        );
+        // An act that is refused must leave no branch and no event behind, so it is tried on a copy. A refused direct write
+        // changes nothing, and a copy for each write of a burst would cost quadratic time.
+        if forks || !is_settled || !is_write {
+            script::execute(&mut self.world().clone(), command)?;
+        }
         if self.branch().recording.commands.len() >= MAX_COMMANDS {
             return Err(RunError::Full);
         }
-        if self.past.is_some() || !self.branch().program.is_finished() {
+        if forks {
             self.fork(command.to_string())?;
         }
         let warning = script::warning(self.world(), command);

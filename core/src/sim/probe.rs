@@ -3,6 +3,8 @@
 //! An ordinary world names the latest *recorded* event as the cause of a message, timer or disk write, and its digest
 //! holds those causes. A traced world names the event itself. It runs the same, but its digest means nothing.
 
+use std::cell::Cell;
+
 use super::process::Process;
 use super::{Body, BodyKind, InFlight, Lie, World};
 use crate::base::notes::{Note, Notes};
@@ -105,6 +107,15 @@ impl Probe {
     }
 }
 
+thread_local! {
+    static LOG_LOOKUPS: Cell<u64> = const { Cell::new(0) };
+}
+
+/// How often this thread has looked up an entry of a log, for the tests of growth. Only debug builds count.
+pub fn log_lookups() -> u64 {
+    LOG_LOOKUPS.get()
+}
+
 /// An entry of a server's log.
 pub(crate) struct LogEntry {
     pub(crate) id: EntryId,
@@ -155,6 +166,9 @@ impl World {
 
     /// The entry at an index, slot or zxid of a server's log. A server that is down has the log on its disk.
     pub(crate) fn log_entry(&self, server: ServerId, position: u64) -> Option<LogEntry> {
+        if cfg!(debug_assertions) {
+            LOG_LOOKUPS.set(log_lookups() + 1);
+        }
         let (node, protocol) = (self.node(server)?, self.settings.protocol);
         if let Some(raft) = protocol.raft() {
             return raft.entry(node, position);

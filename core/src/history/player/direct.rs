@@ -40,9 +40,16 @@ impl Player {
                 })
             });
             episode.row.facts = 1 + earlier.map_or(0, |earlier| earlier.row.facts);
+            folded.push(episode);
+        }
+        // Only a row that is complete gets its words, because they take a look at each of its writes.
+        for episode in &mut folded {
+            let Some(own) = write(episode) else {
+                continue;
+            };
             let end = own.number as usize;
             let writes = &world.direct_writes()[end - episode.row.facts..end];
-            let actor = if is_scripts(&episode) { SCRIPT } else { "you" };
+            let actor = if is_scripts(episode) { SCRIPT } else { "you" };
             let (line, values) = (&mut episode.row.line, direct::values(writes));
             line.text = format!("{actor} asked {} for {values}", own.server);
             direct::amend(world, writes, self.write_progress(own), line);
@@ -52,7 +59,6 @@ impl Player {
                 .max_by_key(|(record, _)| record.event);
             episode.news =
                 latest.map(|(record, end)| News::new(record, Detail::Write(writes.to_vec(), *end)));
-            folded.push(episode);
         }
         folded
     }

@@ -36,10 +36,13 @@ impl Player {
         let mut unclaimed: Vec<usize> = self.places_since(since).collect();
         self.add_requests(&mut episodes, view, since, &mut unclaimed);
         self.attribute(&mut episodes, &unclaimed);
+        // The new rows stay apart, or each act of a burst would search through those of all the others.
+        let mut added = Vec::new();
         for place in unclaimed {
-            self.add_act(&mut episodes, place);
-            episodes.extend(self.refused_move(place));
+            self.add_act(&mut episodes, &mut added, place);
+            added.extend(self.refused_move(place));
         }
+        episodes.append(&mut added);
         // An outcome stands before the campaign that its event begins, but after the act that has caused it.
         for outcome in self.outcome_rows(since) {
             let is_same = |other: &Episode| {
@@ -315,7 +318,7 @@ impl Player {
     }
 
     /// Gives an act of the reader a row if it has none, so that every act can be undone.
-    fn add_act(&self, episodes: &mut Vec<Episode>, place: usize) {
+    fn add_act(&self, episodes: &mut Vec<Episode>, added: &mut Vec<Episode>, place: usize) {
         let (deed, Timed { at, command }) = (self.branch().deeds[place], &self.commands()[place]);
         if !self.can_undo(place) {
             return;
@@ -332,7 +335,7 @@ impl Player {
                 ..
             }
         );
-        let nth = match (own, asked) {
+        let (nth, rows) = match (own, asked) {
             (Some(own), Some(asked)) if episodes[own].is_asked => {
                 episodes[own].row.line.text = asked;
                 return;
@@ -340,10 +343,10 @@ impl Player {
             // That row only tells what the move has cost the client, so the move stands before it.
             (Some(own), _) if is_move && !episodes[own].is_asked => {
                 episodes[own].undo = None;
-                own
+                (own, episodes)
             }
             (Some(_), _) => return,
-            (None, _) => episodes.len(),
+            (None, _) => (added.len(), added),
         };
         let text = act_words::done(actor, command);
         let act = Episode {
@@ -351,7 +354,7 @@ impl Player {
             is_asked: true,
             ..Episode::of(row(deed.last, *at, None, text))
         };
-        episodes.insert(nth, act);
+        rows.insert(nth, act);
     }
 }
 

@@ -1,0 +1,80 @@
+//! Ten times the requests cost about ten times the work. Work is counted and not timed, so a loaded machine passes too.
+
+mod bursts;
+
+use quorumscope_cli::{Narration, run_to_end};
+use quorumscope_core::history::Player;
+use quorumscope_core::sim::log_lookups;
+use quorumscope_core::view::{Scope, logs, state_of};
+
+use crate::play::{play, run};
+use crate::sample;
+
+/// A cost that grows with the square would give 100.
+const MAX_RATIO: u64 = 15;
+const MEASURES: [&str; 3] = ["allocations", "allocated bytes", "lookups in logs"];
+
+/// Almost every step of a run allocates or reads a log, so a repeated step shows in one of the [`MEASURES`].
+fn count(work: impl FnOnce()) -> [u64; 3] {
+    let before = log_lookups();
+    let heap = allocation_counter::measure(work);
+    [heap.count_total, heap.bytes_total, log_lookups() - before]
+}
+
+/// What the page asks of the core for one frame.
+fn draw(player: &Player) {
+    let mut view = player.view(&Scope::default());
+    logs::add_details(&mut view, player.world());
+    player.mark_deletions(&mut view);
+    assert!(!state_of(player.world()).is_empty());
+    assert!(!player.episodes(&view, 120).is_empty());
+}
+
+/// The work of a reader's burst with its frames, and of the story that the tool prints.
+fn work(start: &Player, requests: usize, after: &str) -> [u64; 3] {
+    let mut player = start.clone();
+    count(|| {
+        for _ in 0..requests {
+            run(&mut player, "request leader");
+        }
+        draw(&player);
+        for line in after.lines() {
+            run(&mut player, line);
+            draw(&player);
+        }
+        let mut narration = Narration::new();
+        run_to_end(&mut player, None, |player| drop(narration.go_on(player)));
+    })
+}
+
+fn assert_linear(protocol: &str) {
+    let few = sample::size(30, 300);
+    for (name, before, after) in bursts::BURSTS {
+        let (start, _) = play(&bursts::cluster(protocol, before));
+        // The work of an idle cluster would hide a square.
+        let [idle, few, many] =
+            [1, 1 + few, 1 + 10 * few].map(|requests| work(&start, requests, after));
+        for (place, measure) in MEASURES.iter().enumerate() {
+            let [few, many] = [few, many].map(|work| work[place].saturating_sub(idle[place]));
+            assert!(
+                many <= MAX_RATIO * few,
+                "{protocol}, {name}: {few} and {many} {measure}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_burst_costs_linear_work_under_raft() {
+    assert_linear("raft");
+}
+
+#[test]
+fn a_burst_costs_linear_work_under_zab() {
+    assert_linear("zab");
+}
+
+#[test]
+fn a_burst_costs_linear_work_under_etcd() {
+    assert_linear("etcd");
+}
