@@ -5,6 +5,7 @@ mod chord;
 mod chubby_sentences;
 mod chubby_silence;
 mod claims;
+mod clients_view;
 mod conform;
 mod cuts;
 mod digests;

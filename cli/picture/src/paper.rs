@@ -77,7 +77,7 @@ const NAME: Type = Type {
 /// and what is said of it.
 const MORE: Type = plain(11.5, "--quiet");
 
-/// The notice of a variant of Raft.
+/// The notice of a variant of Raft, or of a tree that is behind.
 const NOTICE: Type = plain(13.5, "--warning");
 
 /// A picture that grows downwards.
@@ -254,6 +254,9 @@ impl Sheet {
     fn tree(&mut self, still: &Still) {
         let (edge, watches) = (self.edge(), still.watches());
         let is_wide = self.paper.width > PHONE;
+        if let Some(note) = still.tree_note() {
+            self.write(&note, edge, NOTICE);
+        }
         for znode in still.tree() {
             self.y += ROW;
             let depth = znode.path.matches('/').count().saturating_sub(1);

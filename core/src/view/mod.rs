@@ -131,6 +131,7 @@ pub use {
     news::{News, NewsKind},
     progress::{Progress, progress_of},
     suggest::{abbreviate, complete_suggestions, tried_suggestions},
+    tree::is_behind,
 };
 
 /// Raised when a field of the JSON changes its meaning or goes away.

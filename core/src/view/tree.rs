@@ -75,6 +75,28 @@ pub fn tree_of(world: &World, server: ServerId) -> Vec<ZnodeView> {
     all.into_values().collect()
 }
 
+/// The position up to which a tree must have applied the log to be up to date. It is 0 if wiped disks have lost the
+/// newest commit.
+pub(super) fn last_commit(world: &World) -> u64 {
+    let (term, position) = world.past.commit;
+    // A leader applies an entry a moment after the commit, and no tree is behind in that moment.
+    let mut outlines = world
+        .nodes()
+        .iter()
+        .filter_map(|node| world.outline(node.id()));
+    if let Some(leader) = outlines.find(|outline| outline.leads && outline.term == term) {
+        return leader.applied;
+    }
+    let has_it = |id| world.log_entry(id, position).is_some() || world.log_base(id) >= position;
+    let is_kept = world.nodes().iter().any(|node| has_it(node.id()));
+    if is_kept { position } else { 0 }
+}
+
+/// Whether the tree of a running server lacks committed entries.
+pub fn is_behind(world: &World, server: ServerId) -> bool {
+    (world.server(server)).is_some_and(|server| server.applied() < last_commit(world))
+}
+
 fn znode_view(
     path: &Arc<str>,
     znode: &Znode,

@@ -281,7 +281,7 @@ fn an_invalidation_has_an_arrow_only_if_it_has_arrived() {
     let lines = ["isolate B", "client A write /f 2", "until client A idle"];
     assert_eq!(
         arrows_after(cached, &lines[1..]),
-        ["1.A write", "2.B invalidate"]
+        ["1.B invalidate", "2.A write"]
     );
     assert_eq!(arrows_after(cached, &lines), ["A write"]);
 }

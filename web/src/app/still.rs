@@ -9,7 +9,7 @@ use std::task::{Context, Poll, Waker};
 use quorumscope_core::explain::Weight;
 use quorumscope_core::history::{Goal, Tracer};
 use quorumscope_core::view::{
-    About, Scope, View, WatchView, ZnodeView, clients_first, state_of, tree_of,
+    About, Scope, View, WatchView, ZnodeView, clients_first, is_behind, state_of, tree_of,
 };
 use yew::prelude::*;
 
@@ -17,6 +17,7 @@ use crate::fixed::Fixed;
 use crate::input::face::Parts;
 use crate::panels::disaster::{NOT_RAFT, variant_of};
 use crate::panels::parts::clock;
+use crate::pictures::clients::behind_note;
 use crate::pictures::diagram::{TimeDiagram, height_of};
 use crate::pictures::log::LogGrid;
 use crate::pictures::log::strip;
@@ -244,6 +245,13 @@ impl Still {
     /// The znodes of the leader, or of a server that knows the most while nobody leads.
     pub fn tree(&self) -> Vec<ZnodeView> {
         tree_of(self.model.player().world(), foremost(&self.view))
+    }
+
+    /// The note above [`Self::tree`], if that tree lacks committed entries.
+    #[doc(hidden)]
+    pub fn tree_note(&self) -> Option<String> {
+        let server = foremost(&self.view);
+        is_behind(self.model.player().world(), server).then(|| behind_note(server))
     }
 
     /// The watches that the servers hold.

@@ -11,6 +11,7 @@ use super::parts::badge;
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
 use crate::inspector::watches::server_of;
+use crate::pictures::clients::behind_note;
 use crate::state::action::Action;
 use crate::state::desk::Refusal;
 use crate::state::snapshot::Snapshot;
@@ -49,6 +50,9 @@ pub fn Znodes(props: &ZnodesProps) -> Html {
     let places = use_memo((), |()| NodeRef::default());
     html! {
         <>
+            if shown.is_tree_behind {
+                <p class="hint">{ behind_note(shown.tree_of) }</p>
+            }
             if shown.tree.is_empty() {
                 <div class="empty"><p>{ worded(EMPTY) }</p></div>
             } else {

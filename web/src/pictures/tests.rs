@@ -25,20 +25,6 @@ fn a_length_is_rounded_to_the_nearest_tenth() {
 }
 
 #[test]
-fn a_tree_is_behind_while_only_the_crashed_leader_has_applied_a_write() {
-    let mut player = played("servers 3", &format!("{LED}; client A create /a"));
-    for (line, is_behind) in [
-        ("until znode /a", false),
-        ("crash S1", true),
-        ("wait 2s", false),
-    ] {
-        player.run(line).unwrap();
-        let view = player.view(&Scope::default());
-        assert_eq!(super::clients::is_behind(&view), is_behind, "{line}");
-    }
-}
-
-#[test]
 fn a_waiting_read_is_explained_instead_of_the_stale_one_before_it() {
     let lines = "client B open S3; client A create /a 1; wait 200ms; partition S3 B | S1 S2 A; \
                  client A set /a 2; wait 60ms; client B get /a";

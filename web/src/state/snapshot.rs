@@ -82,6 +82,8 @@ pub struct Snapshot {
     pub branches: Vec<BranchView>,
     /// The server whose tree is shown: the chosen one, or the leader.
     pub tree_of: ServerId,
+    /// Whether that server's tree lacks committed entries.
+    pub(crate) is_tree_behind: bool,
     /// Its tree.
     pub tree: Vec<ZnodeView>,
     /// The watches that the chosen server holds; those of all servers if none is chosen.
@@ -189,6 +191,7 @@ fn plain(player: &Player, view: &Rc<View>) -> Snapshot {
         tapes: vec![Marked::of(player)],
         branches: player.branches(),
         tree_of: ServerId::new(1),
+        is_tree_behind: false,
         tree: Vec::new(),
         watches: Vec::new(),
         told: Vec::new(),
@@ -260,6 +263,7 @@ pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
         story_rows: model.story_rows,
         why,
         tree_of,
+        is_tree_behind: tree_wanted && view::is_behind(player.world(), tree_of),
         tree: if tree_wanted {
             view::tree_of(player.world(), tree_of)
         } else {

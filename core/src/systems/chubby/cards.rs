@@ -2,8 +2,8 @@
 
 use super::knowledge;
 use super::leases::{lease_timers, true_time};
-use crate::chubby::api::{Action, Event, Mode, Node, Path, SessionId};
-use crate::chubby::client::{Client, Phase, Source};
+use crate::chubby::api::{Action, Event, Mode, Node, Path, Response, SessionId};
+use crate::chubby::client::{Client, Phase, Record, Source};
 use crate::chubby::database::Database;
 use crate::chubby::language::Verb;
 use crate::chubby::master::Master;
@@ -17,7 +17,7 @@ use crate::sorting::SharedSort;
 use crate::time::{Duration, Time};
 use crate::view::coordination::{
     BeliefView, CallEnd, CallView, CardView, CoordinationView, EventView, KnowledgeKind,
-    KnowledgeView, MAX_CALLS, NodeView, Selection, StatementView, TieView,
+    KnowledgeView, MAX_CALLS, NodeView, Selection, Stamp, StatementView, TieView,
 };
 use crate::view::form::hue_of;
 use crate::view::{LeaseKind, TimerView};
@@ -59,9 +59,12 @@ pub(super) fn fill(
         .filter(|(id, _)| ids.contains(id));
     view.clients = clients.map(|(id, client)| cell.card(id, client)).collect();
     let database_of = |id| Some(world.node(id)?.server_of::<Chubby>()?.database());
-    let server = selection.server(world, &mut view, &|id| {
-        Some((true, database_of(id)?.revision()))
-    });
+    let server = selection.server(
+        world,
+        &mut view,
+        &|id| Some((true, database_of(id)?.revision())),
+        database.revision(),
+    );
     let shown = server.and_then(database_of).unwrap_or(&database);
     (view.nodes, view.omitted_nodes) = cell.files(shown, &view.clients, selection.nodes());
     // Only a cell that is stuck or has no master matters more than its clients.
@@ -545,10 +548,27 @@ fn calls(client: &Client) -> Vec<CallView> {
             version: None,
             number: record.number,
             invoked: record.invoked,
+            stamp: stamp(record),
             end,
         })
     });
     calls.collect()
+}
+
+/// A file's generations start again after a deletion, so only those of the same contents are compared.
+fn stamp(record: &Record) -> Option<Stamp> {
+    let outcome = record.answer.as_ref().map(|answer| &answer.outcome);
+    let (contents, count) = match (&record.operation.verb, outcome) {
+        (
+            Verb::Call(Action::Write { contents, .. }),
+            Some(Ok(Response::Written { generation })),
+        ) => (contents, *generation),
+        (Verb::Call(Action::Write { contents, .. }), None) => (contents, 0),
+        (_, Some(Ok(Response::Node(node)))) => (&node.contents, node.stat.content_generation),
+        _ => return None,
+    };
+    let series = contents.checksum.0;
+    Some(Stamp { series, count })
 }
 
 fn last_event(client: &Client) -> Option<EventView> {

@@ -16,7 +16,7 @@ use crate::sentence::{Topic, Urgency};
 use crate::sim::{Body, World};
 use crate::sorted::SortedMap;
 use crate::sorting::SharedSort;
-use crate::view::coordination::{MAX_CALLS, Selection};
+use crate::view::coordination::{MAX_CALLS, Selection, Stamp};
 use crate::view::form::hue_of;
 use crate::view::{
     CallEnd, CallView, CardView, ClientWatchView, CoordinationView, EventView, NodeView,
@@ -46,9 +46,12 @@ pub(super) fn fill(
         .map(|(id, client)| card(world, store, &owners, id, client))
         .collect();
     let store_of = |id| Some(world.node(id)?.server_of::<Etcd>()?.store());
-    let server = selection.server(world, &mut view, &|id| {
-        Some((true, store_of(id)?.revision().unsigned_abs()))
-    });
+    let server = selection.server(
+        world,
+        &mut view,
+        &|id| Some((true, store_of(id)?.revision().unsigned_abs())),
+        store.revision().unsigned_abs(),
+    );
     add_keys(
         world,
         server.and_then(store_of).unwrap_or(store),
@@ -284,6 +287,12 @@ fn call(record: &Record) -> Option<CallView> {
         version: None,
         number: record.number,
         invoked: record.invoked,
+        stamp: match &record.answer {
+            Some((_, Ok(Answer::Reply(reply)))) => {
+                Some(Stamp::global(reply.revision.unsigned_abs()))
+            }
+            _ => None,
+        },
         end: record
             .answer
             .as_ref()

@@ -7,6 +7,7 @@ mod cards;
 pub(crate) mod knowledge;
 mod learned;
 mod nodes;
+mod order;
 mod recipes;
 #[doc(hidden)]
 pub mod remarks;
@@ -21,6 +22,7 @@ use serde::Serialize;
 
 pub use self::knowledge::{KnowledgeKind, KnowledgeView};
 pub(super) use self::nodes::quoted;
+pub(crate) use self::order::Stamp;
 pub(super) use self::recipes::LocalCopy;
 pub(crate) use self::selection::Selection;
 use super::{Extent, Pictures, Sentence, TimerView};
@@ -54,6 +56,10 @@ pub struct CoordinationView {
     pub omitted_clients: usize,
     /// The state line, beginning with the clients.
     pub state: Vec<Sentence>,
+    /// The server that `nodes` come from, if its copy lacks committed entries and the reader has not chosen it.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub behind: Option<ServerId>,
 }
 
 /// A node of the tree.
@@ -190,6 +196,7 @@ pub struct CallView {
     pub invoked: Time,
     /// When and how it has ended.
     pub end: Option<(Time, CallEnd)>,
+    pub(crate) stamp: Option<Stamp>,
 }
 
 /// How a request has ended for its client.
@@ -308,6 +315,7 @@ fn select(world: &World, selection: Selection) -> CoordinationView {
         clients: Vec::new(),
         omitted_clients: 0,
         state: super::state_of(world),
+        behind: None,
     };
     if let Some(fill) = Pictures::of(world).clients {
         return fill(world, view, selection);
@@ -328,9 +336,15 @@ fn select(world: &World, selection: Selection) -> CoordinationView {
         .collect();
 
     let newest = newest(world).map(|(server, _)| server);
-    let staged = selection.server(world, &mut view, &|id| {
-        Some(progress(world, world.server(id)?))
-    });
+    view.behind = newest
+        .map(Server::id)
+        .filter(|id| super::is_behind(world, *id));
+    let staged = selection.server(
+        world,
+        &mut view,
+        &|id| Some(progress(world, world.server(id)?)),
+        super::tree::last_commit(world),
+    );
     let shown = staged.and_then(|id| world.server(id)).or(newest);
     let nodes_of = |server: Option<&Server>, cards: &[CardView]| {
         server

@@ -1,7 +1,7 @@
 //! The parts of a card that come from requests: failed writes, handled events, and how to fire a watch.
 
 use super::beliefs::is_step;
-use super::{CallEnd, CallView, MAX_CALLS, quoted};
+use super::{CallEnd, CallView, MAX_CALLS, Stamp, quoted};
 use crate::client::recipes::{Kind, Progress};
 use crate::client::{Client, Operation};
 use crate::sim::World;
@@ -56,6 +56,7 @@ fn call(operation: &Operation, request: &Request) -> Option<CallView> {
         version: request.demanded_version().map(i64::from),
         number: operation.number,
         invoked: operation.invoked,
+        stamp: operation.zxid.map(|zxid| Stamp::global(zxid.number())),
         end: operation
             .answer
             .as_ref()

@@ -45,12 +45,13 @@ impl Selection {
     }
 
     /// The server that the stage shows, which becomes the view's title. `progress` says of a running server whether its
-    /// tree is committed, and how far it has come.
+    /// tree is committed, and how far it has come. A server that has not come as far as `newest` is behind.
     pub(crate) fn server(
         self,
         world: &World,
         view: &mut CoordinationView,
         progress: &dyn Fn(ServerId) -> Option<(bool, u64)>,
+        newest: u64,
     ) -> Option<ServerId> {
         let Self::Stage(chosen) = self else {
             return None;
@@ -70,6 +71,8 @@ impl Selection {
                 Reverse(id),
             )
         });
+        view.behind = server
+            .filter(|id| Some(*id) != chosen && progress(*id).is_some_and(|(_, own)| own < newest));
         view.title = server.map(|id| id.to_string()).unwrap_or_default();
         server
     }

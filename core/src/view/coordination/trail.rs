@@ -1,5 +1,6 @@
 //! What has changed since the reader met the run: deleted nodes, replaced values, requests, events and waits.
 
+use super::order;
 use crate::ids::ClientId;
 use crate::scene::Tone;
 use crate::sim::World;
@@ -51,6 +52,15 @@ pub struct Arrow {
     time: Option<Time>,
 }
 
+impl Arrow {
+    /// A write shares its time with the first sign of its effect, and comes before that sign. A write that has
+    /// yet to take effect comes last.
+    fn rank(&self) -> (Option<Time>, bool) {
+        let is_write = matches!(self.way, Way::Write | Way::Refused);
+        (self.time.or(is_write.then_some(Time::MAX)), !is_write)
+    }
+}
+
 /// The changes of one node.
 #[derive(Default)]
 pub struct Changes {
@@ -80,6 +90,8 @@ pub struct Trail {
     pub errors: Vec<(ClientId, String)>,
     /// The version that a refused request has demanded, beside the present one.
     pub demands: Vec<(ClientId, String)>,
+    /// Whether numbers could contradict the order in which the service has taken two calls.
+    has_race: bool,
 }
 
 impl Trail {
@@ -149,7 +161,21 @@ impl Trail {
                 .iter()
                 .filter(|call| is_shown(view, call, start.now()))
             {
-                trail.add_call(view, &before.nodes, card.id, call, effect_of);
+                let effect = &mut || {
+                    effect_of(RequestId {
+                        client: card.id,
+                        number: call.number,
+                        invoked: call.invoked,
+                    })
+                };
+                trail.add_call(
+                    view,
+                    (&before.nodes, entries),
+                    cluster.time,
+                    card,
+                    call,
+                    effect,
+                );
             }
             trail.add_expiry(card, entries);
             let absence = absence(card, entries, cluster.time, start.now());
@@ -158,17 +184,18 @@ impl Trail {
                 .extend(absence.or_else(|| slow_call(card, cluster.time, start.now())));
         }
         for card in &view.clients {
-            trail.add_skipped(view, card, start.now());
+            trail.add_skipped(view, entries, card, start.now());
         }
-        trail.arrows.shared_sort_by_key(|arrow| arrow.time);
+        (trail.arrows).shared_sort_by_key(Arrow::rank);
+        trail.has_race |= order::has_race(view, start.now());
         let timed: Vec<_> = trail
             .arrows
             .iter_mut()
             .filter(|arrow| arrow.time.is_some())
             .collect();
-        let has_order =
-            timed.first().map(|arrow| arrow.time) != timed.last().map(|arrow| arrow.time);
-        if has_order && !has_race(view, start.now()) && timed.len() <= ORDINALS.len() {
+        let rank = |arrow: &&mut Arrow| arrow.rank();
+        let has_order = timed.first().map(rank) != timed.last().map(rank);
+        if has_order && !trail.has_race && timed.len() <= ORDINALS.len() {
             for (arrow, ordinal) in timed.into_iter().zip(ORDINALS) {
                 arrow.ordinal = ordinal;
             }
@@ -300,7 +327,13 @@ impl Trail {
     }
 
     /// The writes between a client's last read and its first event, if that one event stands for several.
-    fn add_skipped(&mut self, view: &CoordinationView, card: &CardView, start: Time) {
+    fn add_skipped(
+        &mut self,
+        view: &CoordinationView,
+        entries: &[Entry],
+        card: &CardView,
+        start: Time,
+    ) {
         let ([event], Some(read)) = (&card.inbox[..], card.calls.last()) else {
             return;
         };
@@ -329,13 +362,13 @@ impl Trail {
                 } else {
                     format!("{} ×{}", last.verb, writes.len())
                 };
-                self.add(
-                    writer.id,
-                    Some(place),
-                    Way::Write,
-                    &words,
-                    Some(last.invoked),
+                let time = self.time_write(
+                    view,
+                    entries,
+                    (writer, last),
+                    last.end.map(|(time, _)| time),
                 );
+                self.add(writer.id, Some(place), Way::Write, &words, time);
                 let values = skipped.iter().rev().filter_map(|call| call.value.clone());
                 let struck = values
                     .zip(0..3)
@@ -359,14 +392,29 @@ impl Trail {
         }
     }
 
+    /// The time of the arrow of a write that has taken effect by `latest`, or that may have taken effect.
+    fn time_write(
+        &mut self,
+        view: &CoordinationView,
+        entries: &[Entry],
+        write: (&CardView, &CallView),
+        latest: Option<Time>,
+    ) -> Option<Time> {
+        let time = order::effect_time(view, entries, write, latest)?;
+        self.has_race |= order::races_with_read(view, write.1, time);
+        Some(time)
+    }
+
     fn add_call(
         &mut self,
         view: &CoordinationView,
-        before: &[NodeView],
-        client: ClientId,
+        (before, entries): (&[NodeView], &[Entry]),
+        now: Time,
+        card: &CardView,
         call: &CallView,
-        effect_of: &mut dyn FnMut(RequestId) -> Effect,
+        effect: &mut dyn FnMut() -> Effect,
     ) {
+        let (client, write) = (card.id, (card, call));
         let is_own =
             |node: &NodeView| node.owner == Some(client) && existing(before, &node.path).is_none();
         let is_numbered = |node: &NodeView| {
@@ -386,16 +434,10 @@ impl Trail {
             words = format!("{words} v{version}");
             self.nodes[place].tag = format!("v{}", node.version);
         }
-        let mut effect = || {
-            effect_of(RequestId {
-                client,
-                number: call.number,
-                invoked: call.invoked,
-            })
-        };
         match call.end {
-            Some((_, CallEnd::Refused)) => {
-                self.add(client, Some(place), Way::Refused, &words, sent);
+            Some((time, CallEnd::Refused)) => {
+                let refused = order::effect_time(view, entries, write, Some(time));
+                self.add(client, Some(place), Way::Refused, &words, refused);
                 if let Some(version) = call
                     .version
                     .filter(|version| node.exists && *version != node.version)
@@ -413,7 +455,8 @@ impl Trail {
             }
             Some((time, CallEnd::Unanswered(error))) => match effect() {
                 Effect::Applied => {
-                    self.add(client, Some(place), Way::Write, &words, sent);
+                    let applied = self.time_write(view, entries, write, Some(time));
+                    self.add(client, Some(place), Way::Write, &words, applied);
                     self.add(client, Some(place), Way::Missing, "no reply", Some(time));
                 }
                 Effect::Dropped => {
@@ -424,14 +467,23 @@ impl Trail {
                 }
                 _ => self.add(client, None, Way::Missing, "no reply", Some(time)),
             },
-            // A write begins a change, and a read matters when its answer arrives.
             Some((_, CallEnd::Done)) | None if call.is_write => {
-                let (node, way) = match call.end.map_or_else(effect, |_| Effect::Applied) {
-                    Effect::Applied => (Some(place), Way::Write),
-                    Effect::Dropped => (None, Way::Stopped),
-                    _ => (None, Way::Write),
+                let latest = Some(call.end.map_or(now, |(time, _)| time));
+                let (node, way, time) = match call.end.map_or_else(effect, |_| Effect::Applied) {
+                    Effect::Applied => (
+                        Some(place),
+                        Way::Write,
+                        self.time_write(view, entries, write, latest),
+                    ),
+                    Effect::Dropped => (None, Way::Stopped, sent),
+                    Effect::Unstated => (
+                        None,
+                        Way::Write,
+                        self.time_write(view, entries, write, None),
+                    ),
+                    _ => (None, Way::Write, None),
                 };
-                self.add(client, node, way, &words, sent);
+                self.add(client, node, way, &words, time);
             }
             Some((time, CallEnd::Done)) => {
                 self.add(client, Some(place), Way::Read, &words, Some(time));
@@ -442,30 +494,6 @@ impl Trail {
             _ => {}
         }
     }
-}
-
-/// Whether numbers could contradict the order in which the service has taken two calls. A write is numbered when it is
-/// sent, but it may queue behind its client's read, or overtake another client's write.
-fn has_race(view: &CoordinationView, start: Time) -> bool {
-    let calls = || {
-        view.clients
-            .iter()
-            .flat_map(|card| card.calls.iter().map(|call| (card.id, call)))
-    };
-    calls().any(|(client, first)| {
-        let Some((end, _)) = first.end.filter(|(end, _)| *end > start) else {
-            return false;
-        };
-        let mut writes = calls()
-            .filter(|(_, call)| call.is_write && (first.invoked..end).contains(&call.invoked));
-        writes.any(|(writer, second)| {
-            if writer == client {
-                !first.is_write && first.number < second.number
-            } else {
-                first.is_write
-            }
-        })
-    })
 }
 
 fn place_of(view: &CoordinationView, path: &str) -> Option<usize> {

@@ -485,6 +485,10 @@ impl Server {
         }
     }
 
+    pub(crate) const fn id(&self) -> ServerId {
+        self.protocol.id()
+    }
+
     /// The watches of its clients.
     pub fn watches(&self) -> &WatchTable {
         &self.watches

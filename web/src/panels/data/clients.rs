@@ -129,7 +129,7 @@ fn tree_controls(
         offers::free_client(&data.shown.view).map(|id| gentle("+ Client", format!("client {id}")));
     html! {
         <div class="tree-controls" ~style={placed(layout.service)}>
-            { header(data, store, open, true) }
+            { header(data, store, open, Some(&props.scene.view)) }
             if let Open::Form(parent) = &**open {
                 { acts::create_form(data, store, parent, open) }
             }

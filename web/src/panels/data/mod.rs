@@ -10,7 +10,7 @@ mod sessions;
 use std::rc::Rc;
 
 use quorumscope_core::ids::ServerId;
-use quorumscope_core::view::{About, Difference, Parameter, View};
+use quorumscope_core::view::{About, CoordinationView, Difference, Parameter, View};
 use yew::prelude::*;
 
 use super::call_form::CallForm;
@@ -85,7 +85,7 @@ pub(crate) fn Data(props: &Props) -> Html {
         <section {class} aria-label="Data">
             <div class="kept">
                 if has_requests {
-                    { header(props, store, &open, false) }
+                    { header(props, store, &open, None) }
                 } else {
                     { requests(view, on) }
                 }
@@ -108,8 +108,14 @@ pub(crate) fn Data(props: &Props) -> Html {
     }
 }
 
-/// The heading of the nodes, with its controls. The clients' view `shows_newest`, whichever server leads.
-fn header(props: &Props, store: &Store, open: &UseStateHandle<Open>, shows_newest: bool) -> Html {
+/// The heading of the nodes, with its controls. The clients' view passes its `staged` tree, which is the newest
+/// one of any running server.
+fn header(
+    props: &Props,
+    store: &Store,
+    open: &UseStateHandle<Open>,
+    staged: Option<&CoordinationView>,
+) -> Html {
     let count = store.omitted
         + store
             .nodes
@@ -132,10 +138,10 @@ fn header(props: &Props, store: &Store, open: &UseStateHandle<Open>, shows_newes
     html! {
         <header>
             <h2>{ title(store) }</h2>
-            if count > 0 && !shows_newest {
+            if count > 0 && staged.is_none() {
                 <span class="count">{ count }</span>
             }
-            { servers(props, store, shows_newest) }
+            { servers(props, store, staged) }
             <button type="button" class="add" aria-expanded={is_asking.to_string()} onclick={ask}>{ store.word.map_or("+ Request", |_| "+ Create") }</button>
         </header>
     }
@@ -167,7 +173,7 @@ fn title(store: &Store) -> &'static str {
 }
 
 /// Chooses the server whose tree is shown.
-fn servers(props: &Props, store: &Store, shows_newest: bool) -> Html {
+fn servers(props: &Props, store: &Store, staged: Option<&CoordinationView>) -> Html {
     let view = &props.shown.view;
     if !offers::has_znodes(view) || store.nodes.is_empty() && props.tree_of.is_none() {
         return Html::default();
@@ -184,10 +190,10 @@ fn servers(props: &Props, store: &Store, shows_newest: bool) -> Html {
         .map_or(format!("on {}, no leader", foremost(view)), |leader| {
             format!("on {}, leader", leader.id)
         });
-    let leader = if shows_newest {
-        "newest".to_owned()
-    } else {
-        leader
+    let leader = match staged.map(|staged| staged.behind) {
+        Some(Some(server)) => format!("{server}'s copy, behind"),
+        Some(None) => "newest".to_owned(),
+        None => leader,
     };
     html! {
         <select aria-label="Server" {onchange}>

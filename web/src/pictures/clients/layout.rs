@@ -247,6 +247,7 @@ pub(super) fn note(
     let omitted: Vec<_> = omitted
         .map(|(count, word)| format!("{count} {word}{}", if *count == 1 { "" } else { "s" }))
         .collect();
+    let omitted = (!omitted.is_empty()).then(|| format!("Not drawn: {}.", omitted.join(" and ")));
     if !crate::menus::offers::has_cards(cluster) {
         Some("This system has no tree and no sessions.".to_owned())
     } else if !cluster.servers.iter().any(|server| server.up) {
@@ -256,11 +257,12 @@ pub(super) fn note(
             "All servers are down, so the tree is not drawn."
         };
         Some(note.to_owned())
+    } else if let Some(server) = view.behind {
+        let rest = omitted.map(|omitted| format!(" {omitted}"));
+        Some(super::behind_note(server) + &rest.unwrap_or_default())
     } else if view.clients.is_empty() && !is_staged {
         Some("No client has started yet.".to_owned())
-    } else if omitted.is_empty() && super::is_behind(cluster) {
-        Some("The last log entries are not applied to this tree yet.".to_owned())
     } else {
-        (!omitted.is_empty()).then(|| format!("Not drawn: {}.", omitted.join(" and ")))
+        omitted
     }
 }

@@ -9,7 +9,8 @@ mod stage;
 
 use std::rc::Rc;
 
-use quorumscope_core::view::{About, View};
+use quorumscope_core::ids::ServerId;
+use quorumscope_core::view::About;
 use yew::prelude::*;
 
 pub(crate) use self::layout::{Frame, Layout};
@@ -22,12 +23,9 @@ use crate::input::intent::{Intent, Target};
 use crate::svg::geometry::Size;
 use crate::svg::pen::{menu_button, svg, translate, use_picture};
 
-/// Whether the tree may lack a committed change: the leader is gone, and no running server has applied the longest log.
-pub(super) fn is_behind(cluster: &View) -> bool {
-    let running = || cluster.servers.iter().filter(|server| server.up);
-    crate::menus::offers::has_cards(cluster)
-        && cluster.leader().is_none()
-        && running().map(|server| server.applied).max() < running().map(|server| server.last).max()
+/// The note above a tree that comes from a server which is behind.
+pub(crate) fn behind_note(server: ServerId) -> String {
+    format!("This is {server}'s copy, which lacks committed entries.")
 }
 
 /// Properties of [`Coordination`].

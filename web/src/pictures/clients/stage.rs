@@ -101,7 +101,10 @@ impl Layout {
         }
         let notes = scene
             .absent
-            .map(|server| format!("{server} is down. This is the newest tree that is left."))
+            .map(|server| match scene.view.behind {
+                Some(other) => format!("{server} is down. {}", super::behind_note(other)),
+                None => format!("{server} is down. This is the newest tree that is left."),
+            })
             .or_else(|| note(scene))
             .map(|note| wrap(&note, 0.0, width - 2.0 * PADDING, 12.0));
         let notes = notes.unwrap_or_default();

@@ -1,0 +1,250 @@
+//! The numbers on the arrows of the clients' view, and the note on a tree that is behind.
+
+use quorumscope_core::history::{Chronicler, Follower, Player};
+use quorumscope_core::ids::{ClientId, ServerId};
+use quorumscope_core::search::Dice;
+use quorumscope_core::sim::World;
+use quorumscope_core::view::trail::{Arrow, Trail, Way};
+use quorumscope_core::view::{
+    Effect, OperationView, Scope, Subject, View, coordination_of, coordination_on, is_behind,
+};
+
+use crate::play::{play, run};
+use crate::sample;
+
+/// The arrows since `start`, as the page gets them.
+fn arrows(player: &Player, start: &World, chronicler: &mut Chronicler) -> Vec<Arrow> {
+    let mut effect_of = |request| {
+        let ending = Follower::new(player, Subject::Request(request)).ending(player);
+        ending.map_or(Effect::Unstated, |ending| ending.effect)
+    };
+    let trail = Trail::of(
+        &mut coordination_on(player.world(), None),
+        &player.view(&Scope::default()),
+        Some((start, chronicler.follow(player))),
+        &mut effect_of,
+    );
+    trail.arrows
+}
+
+/// Each step has its lines, and the arrows that are drawn after them.
+#[track_caller]
+fn assert_arrows(before: &str, steps: &[(&str, &str)]) {
+    let (mut player, _) = play(before);
+    let start = player.world().clone();
+    for (lines, expected) in steps {
+        run(&mut player, lines);
+        let arrows = arrows(&player, &start, &mut Chronicler::default());
+        let words = |arrow: &Arrow| format!("{}{} {}", arrow.ordinal, arrow.client, arrow.words);
+        let arrows: Vec<_> = arrows.iter().map(words).collect();
+        assert_eq!(arrows.join(", "), *expected, "{lines}");
+    }
+}
+
+#[test]
+fn a_read_while_a_chubby_write_waits_is_numbered_before_that_write() {
+    assert_arrows(
+        "protocol chubby; servers 3; until leader; wait 200ms; client A write /config blue; wait 300ms; \
+         client B read /config; wait 300ms; client D read /config; wait 300ms; pause B",
+        &[
+            (
+                "client A write /config green; wait 50ms; client C read /config; until client C idle",
+                "1.D invalidate, 2.C read, A write",
+            ),
+            ("until client A idle", "1.D invalidate, 2.C read, 3.A write"),
+        ],
+    );
+}
+
+#[test]
+fn writes_with_slow_answers_are_numbered_before_their_event_and_the_new_value() {
+    assert_arrows(
+        "until leader; client A create /x old; wait 300ms; client B get /x watch; wait 300ms; link A latency 100ms",
+        &[(
+            "client A create /y; client A set /x new; until client B notified; client B get /x; until client A idle",
+            "1.A create, 2.A set, 3.B event, 4.B get",
+        )],
+    );
+}
+
+/// A service's script, and its words for a write and for its reads of one node.
+const SERVICES: [(&str, &str, [&str; 2]); 4] = [
+    ("protocol chubby", "write /x", ["read /x"; 2]),
+    ("protocol raft", "set /x", ["get /x", "get /x watch"]),
+    ("protocol zab", "set /x", ["get /x", "get /x watch"]),
+    ("protocol etcd", "put x", ["get x", "get x --consistency s"]),
+];
+
+/// The number of the write whose value `value-N` stands in an answer.
+fn value_in(text: &str) -> Option<u32> {
+    let (_, rest) = text.split_once("value-")?;
+    rest.split(|letter: char| !letter.is_ascii_digit())
+        .next()?
+        .parse()
+        .ok()
+}
+
+fn operations(view: &View, client: ClientId) -> &[OperationView] {
+    let client = view.clients.iter().find(|own| own.id == client);
+    &client.unwrap().operations
+}
+
+/// A writes ever higher values, so the value of a read tells which writes it has seen. The history has a stale read only
+/// if a read begins after the answer to a write, and returns a lower value.
+#[test]
+fn the_numbers_show_no_stale_read_that_the_history_lacks() {
+    for (protocol, write, reads) in SERVICES {
+        let (mut missed_in_time, mut seen_in_time, mut stale) = (0, 0, 0);
+        for seed in 0..sample::size(12, 300) {
+            let mut dice = Dice::new(seed);
+            let first = write.replace("set", "create");
+            let (mut player, _) = play(&format!(
+                "{protocol}; servers 3; seed {seed}; until leader; wait 200ms; client A {first} value-0; \
+                 until client A idle; wait 100ms; client B {0}; client C {0}; wait 300ms",
+                reads[1]
+            ));
+            for _ in 0..2 {
+                let fault = dice.one(&[
+                    "link A latency 40ms",
+                    "link B latency 40ms",
+                    "link C latency 25ms",
+                    "link S1 S2 latency 60ms",
+                    "link S2 S3 latency 60ms",
+                    "link S1 S3 latency 60ms",
+                ]);
+                run(&mut player, fault);
+            }
+            let (start, mut chronicler) = (player.world().clone(), Chronicler::default());
+            let mut value = 0;
+            for _ in 0..8 {
+                let line = if value == 0 || dice.below(8) == 0 {
+                    value += 1;
+                    format!("client A {write} value-{value}")
+                } else {
+                    format!("client {} {}", dice.one(&["B", "C"]), dice.one(&reads))
+                };
+                run(
+                    &mut player,
+                    &format!("{line}; wait {}ms", dice.one(&[3, 10, 25, 60])),
+                );
+                let (arrows, view) = (
+                    arrows(&player, &start, &mut chronicler),
+                    player.view(&Scope::default()),
+                );
+                let numbered = || arrows.iter().filter(|arrow| !arrow.ordinal.is_empty());
+                // Only the last arrow of a write stands for the latest write.
+                let written = arrows.iter().rfind(|arrow| arrow.way == Way::Write);
+                let Some(written) = written.filter(|arrow| !arrow.ordinal.is_empty()) else {
+                    continue;
+                };
+                let write = operations(&view, written.client).last().unwrap();
+                for arrow in numbered().filter(|arrow| matches!(arrow.way, Way::Read | Way::Cached))
+                {
+                    // A client's arrows from its cache and from the master stand for different reads.
+                    let is_later = |other: &Arrow| {
+                        other.client == arrow.client
+                            && other.way != Way::Event
+                            && other.ordinal > arrow.ordinal
+                    };
+                    if numbered().any(is_later) {
+                        continue;
+                    }
+                    let mut calls = operations(&view, arrow.client).iter();
+                    let read = calls.rfind(|read| read.ok == Some(true)).unwrap();
+                    let has_seen = value_in(read.outcome.as_ref().unwrap()).unwrap() >= value;
+                    let is_late = write
+                        .answered
+                        .is_some_and(|answered| answered <= read.invoked);
+                    let is_after = arrow.ordinal > written.ordinal;
+                    assert_eq!(
+                        is_after,
+                        has_seen || is_late,
+                        "{protocol}, seed {seed}: {write:?} {read:?}"
+                    );
+                    stale += u32::from(is_late && !has_seen);
+                    seen_in_time += u32::from(!is_late && has_seen);
+                    missed_in_time +=
+                        u32::from(!is_late && !has_seen && read.answered > Some(write.invoked));
+                }
+            }
+        }
+        assert!(missed_in_time > 0 && seen_in_time > 0, "{protocol}");
+        assert!(stale == 0 || protocol != "protocol chubby");
+    }
+}
+
+#[test]
+fn a_tree_that_goes_back_to_an_old_value_names_its_server() {
+    let s1 = ServerId::new(1);
+    for (protocol, create, set, is_figure_behind) in [
+        ("zab", "create", "set", true),
+        ("raft", "create", "set", true),
+        // The figures of these services show the committed state.
+        ("etcd", "put", "put", false),
+        ("chubby", "write", "write", false),
+    ] {
+        let (mut player, _) = play(&format!(
+            "protocol {protocol}; servers 3; until leader; wait 200ms; client A {create} /config blue; until client A idle; \
+             wait 300ms; crash S1; wait 2s; client B {set} /config green; until client B idle; wait 300ms"
+        ));
+        let is_green = |world: &World| {
+            let stage = coordination_on(world, None);
+            let is_green =
+                (stage.nodes.iter()).any(|node| node.value.as_deref() == Some("\"green\""));
+            assert_eq!(stage.behind, (!is_green).then_some(s1), "{protocol}");
+            is_green
+        };
+        assert!(is_green(player.world()), "{protocol}");
+        run(&mut player, "crash S2; crash S3; restart S1; wait 300ms");
+        let world = player.world();
+        assert!(!is_green(world), "{protocol}");
+        assert_eq!(
+            coordination_of(world).behind,
+            is_figure_behind.then_some(s1)
+        );
+        assert_eq!(is_behind(world, s1), is_figure_behind);
+        assert_eq!(coordination_on(world, Some(s1)).behind, None);
+        run(&mut player, "restart all; wait 3s");
+        assert!(is_green(player.world()), "{protocol}");
+    }
+}
+
+#[test]
+fn a_tree_is_behind_while_only_the_crashed_leader_has_applied_a_write() {
+    let (mut player, _) = play("servers 3; until leader");
+    run(&mut player, "client A create /a");
+    for (line, is_behind) in [
+        ("until znode /a", false),
+        ("crash leader", true),
+        ("wait 2s", false),
+    ] {
+        run(&mut player, line);
+        assert_eq!(
+            coordination_of(player.world()).behind.is_some(),
+            is_behind,
+            "{line}"
+        );
+    }
+}
+
+#[test]
+fn no_tree_is_behind_during_a_write_or_after_all_disks_are_wiped() {
+    for (protocol, write, _) in SERVICES {
+        let write = write.replace("set", "create");
+        let (mut player, _) = play(&format!("{protocol}; servers 3; until leader; wait 200ms"));
+        for lines in [
+            &format!("client A {write} 1"),
+            "crash S1; crash S2; crash S3; wipe S1; wipe S2; wipe S3; restart all",
+        ] {
+            run(&mut player, lines);
+            for _ in 0..150 {
+                player.step();
+                let world = player.world();
+                let behind = coordination_on(world, None)
+                    .behind
+                    .or(coordination_of(world).behind);
+                assert_eq!(behind, None, "{protocol}: {lines}, at {}", world.now());
+            }
+        }
+    }
+}
