@@ -67,6 +67,23 @@ fn writes_with_slow_answers_are_numbered_before_their_event_and_the_new_value() 
     );
 }
 
+#[test]
+fn a_stale_read_that_begins_with_the_answer_to_a_write_is_numbered_after_it() {
+    let before = "protocol zab; servers 3; until S3 leader; client A open S3; client B open S1; \
+                  client A create /price 10; wait 300ms; link S3 -> S1 latency 50ms";
+    for (read, expected) in [
+        ("get /price", "1.A set, 2.B get"),
+        (
+            "sync /price; client B get /price",
+            "1.A set, 2.B sync, 3.B get",
+        ),
+    ] {
+        let lines =
+            format!("client A set /price 20; until client A idle; client B {read}; wait 300ms");
+        assert_arrows(before, &[(&lines, expected)]);
+    }
+}
+
 /// A service's script, and its words for a write and for its reads of one node.
 const SERVICES: [(&str, &str, [&str; 2]); 4] = [
     ("protocol chubby", "write /x", ["read /x"; 2]),

@@ -44,7 +44,7 @@ fn concurrent_reads<'a>(
         Some((time, CallEnd::Done | CallEnd::Cached))
             if !read.is_write
                 && write.path.starts_with(&read.path)
-                && read.invoked <= completed
+                && read.invoked < completed
                 && time > write.invoked =>
         {
             Some((time, read))
