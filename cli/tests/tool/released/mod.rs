@@ -284,7 +284,7 @@ fn released_flags_and_rules_still_exist() {
                 let listed = release.tool(&query.replace("{}", subject));
                 for name in names.split(' ') {
                     assert!(
-                        listed.split([' ', ',', '\n']).any(|word| word == name),
+                        listed.split([' ', ',', '[', '\n']).any(|word| word == name),
                         "{subject} {name}"
                     );
                 }

@@ -4,7 +4,11 @@ use super::{V0_1_6, assert_keeps, json, scratch};
 
 #[test]
 fn released_scenarios_run_as_they_did() {
-    let corrected = ["scenarios/variant-longest-log-wins.scope"];
+    let corrected = [
+        "scenarios/variant-longest-log-wins.scope",
+        "scenarios/zab-leader-behind.scope",
+        "scenarios/zab-paper-figure-1.scope",
+    ];
     V0_1_6.assert_changed_scenarios(110, &corrected, "0.1.6");
 }
 
