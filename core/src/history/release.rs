@@ -90,7 +90,7 @@ impl Player {
     pub fn correction_since(&self, behaviour: u32) -> Option<&'static str> {
         let (header, world) = (self.header(), self.world());
         let changes_raft = header.protocol.runs_raft()
-            && (header.variant().is_some() || !header.rules_off.is_empty());
+            && (header.variant().is_some() || !world.settings().rules.protect_the_log());
         let has_faulty_links = world.settings().link.loss_ppm > 0
             || self.commands().iter().any(|timed| {
                 matches!(

@@ -15,7 +15,7 @@ impl Rules {
     }
 
     /// Whether all rules hold that keep a committed entry in the log. The others concern only what clients see.
-    pub(super) fn protect_the_log(&self) -> bool {
+    pub(crate) fn protect_the_log(&self) -> bool {
         let rules = Self {
             deduplicate: true,
             read_after_own_term_commit: true,
