@@ -134,13 +134,6 @@ fn modernized(line: &str, names: &Names) -> Option<String> {
             let others = options(rest).into_iter().filter(|option| option != "-c");
             Some(others.fold("config".to_owned(), |line, option| line + " " + &option))
         }
-        // The simulated client always deletes in batches of zkCli's default size.
-        "deleteall" => match rest.split_whitespace().collect::<Vec<_>>()[..] {
-            [path, "-b", size] | ["-b", size, path] if size.parse::<i32>().is_ok() => {
-                Some(format!("deleteall {path}"))
-            }
-            _ => None,
-        },
         "set" | "setAcl" | "delete" => {
             let (arguments, version) = rest.rsplit_once(' ')?;
             let version: i32 = version.parse().ok()?;
