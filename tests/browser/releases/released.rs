@@ -7,7 +7,7 @@ use crate::page::{Page, view};
 use quorumscope_core::history::RELEASE;
 use quorumscope_core::script::link::encode;
 use quorumscope_tests::browser::{Browser, Site, workspace};
-use quorumscope_tests::released::{assert_state, links, read};
+use quorumscope_tests::released::{CORRECTED, assert_state, links, read};
 use serde_json::{Value, json};
 
 /// The host in the samples.
@@ -16,8 +16,18 @@ pub(super) const HOST: &str = "https://course.example/quorumscope";
 pub(super) fn assert_opens(browser: &Browser, link: &str) {
     // Not every system opens on the ring.
     browser.see("quorum-scope[data-ready] >>> svg");
-    assert_state(link, &view(browser));
-    assert_eq!(browser.eval("$$('.notice').length"), 0, "{link}");
+    assert_ending(browser, link, || assert_state(link, &view(browser)));
+}
+
+/// Asserts that a sample has ended in its state, or says that a correction has changed it.
+pub(super) fn assert_ending(browser: &Browser, sample: &str, assert_state: impl Fn()) {
+    if CORRECTED.contains(&sample) {
+        browser.reads(".notice", "ends it in another state");
+        assert_eq!(view(browser)["time"], 810.177, "{sample}");
+    } else {
+        assert_state();
+        assert_eq!(browser.eval("$$('.notice').length"), 0, "{sample}");
+    }
 }
 
 #[test]

@@ -4,7 +4,7 @@ use quorumscope_tests::browser::{Browser, Site};
 use quorumscope_tests::released::{assert_view, questions, read, read_json};
 use serde_json::json;
 
-use super::released::{Course, HOST};
+use super::released::{Course, HOST, assert_ending};
 use super::v0_1_3::{assert_results, open_run};
 use super::v0_1_6::assert_laboratory;
 use crate::page::{Page, view};
@@ -36,8 +36,9 @@ fn assert_answer_plays(reader: &Browser, question: &str) {
     assert_verdict(reader, question);
     reader.wait_until("!$('quorum-scope').playing");
     let state = read_json(&format!("{question}.state.json"));
-    assert_view(question, &view(reader), &state["end"]);
-    assert_eq!(reader.eval("$$('.notice').length"), 0, "{question}");
+    assert_ending(reader, question, || {
+        assert_view(question, &view(reader), &state["end"]);
+    });
 }
 
 /// Asserts the verdict on the first answer.
