@@ -22,7 +22,7 @@ pub(super) fn assert_opens(browser: &Browser, link: &str) {
 /// Asserts that a sample has ended in its state, or says that a correction has changed it.
 pub(super) fn assert_ending(browser: &Browser, sample: &str, assert_state: impl Fn()) {
     if CORRECTED.contains(&sample) {
-        browser.reads(".notice", "ends it in another state");
+        browser.wait_until("$('.notice')?.textContent.includes('ends it in another state')");
         assert_eq!(view(browser)["time"], 810.177, "{sample}");
     } else {
         assert_state();

@@ -74,11 +74,12 @@ impl App {
                 model.play();
             }
             Action::Disaster(Wish::Find) => outcome = find(shell, model),
+            // In the laboratory, the found run is the reader's to explore. A figure's text speaks of the author's run.
+            Action::Disaster(Wish::Stop) if self.desk.face == Face::Laboratory => {
+                model.disaster = None;
+            }
             Action::Disaster(Wish::Stop) if let Some(disaster) = model.disaster.take() => {
-                // A figure's text speaks of the author's run. In the laboratory, the found run is the reader's to explore.
-                if self.desk.face != Face::Laboratory {
-                    disaster.end(model);
-                }
+                disaster.end(model);
             }
             Action::Disaster(Wish::Play { has_rule })
                 if let Some(mut found) = model.disaster.take() =>

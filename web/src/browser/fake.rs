@@ -15,6 +15,10 @@ thread_local! {
     static NOW: Cell<f64> = const { Cell::new(0.0) };
 }
 
+/// Stands in for a JavaScript exception.
+#[derive(Debug)]
+pub(crate) struct Denied;
+
 #[derive(Clone, Default)]
 pub(crate) struct Storage {
     pub(crate) items: Rc<RefCell<BTreeMap<String, String>>>,
@@ -23,30 +27,30 @@ pub(crate) struct Storage {
 }
 
 impl Storage {
-    pub(crate) fn length(&self) -> Result<usize, ()> {
+    pub(crate) fn length(&self) -> Result<usize, Denied> {
         Ok(self.items.borrow().len())
     }
 
-    pub(crate) fn key(&self, place: usize) -> Result<Option<String>, ()> {
+    pub(crate) fn key(&self, place: usize) -> Result<Option<String>, Denied> {
         Ok(self.items.borrow().keys().nth(place).cloned())
     }
 
-    pub(crate) fn get_item(&self, key: &str) -> Result<Option<String>, ()> {
+    pub(crate) fn get_item(&self, key: &str) -> Result<Option<String>, Denied> {
         Ok(self.items.borrow().get(key).cloned())
     }
 
-    pub(crate) fn set_item(&self, key: &str, value: &str) -> Result<(), ()> {
+    pub(crate) fn set_item(&self, key: &str, value: &str) -> Result<(), Denied> {
         let mut items = self.items.borrow_mut();
         let others = items.iter().filter(|(other, _)| *other != key);
         let bytes = value.len() + others.map(|(_, text)| text.len()).sum::<usize>();
         if self.quota.is_some_and(|quota| bytes > quota) {
-            return Err(());
+            return Err(Denied);
         }
         items.insert(key.to_owned(), value.to_owned());
         Ok(())
     }
 
-    pub(crate) fn remove_item(&self, key: &str) -> Result<(), ()> {
+    pub(crate) fn remove_item(&self, key: &str) -> Result<(), Denied> {
         self.items.borrow_mut().remove(key);
         Ok(())
     }
@@ -59,11 +63,11 @@ pub(crate) struct Window {
 }
 
 impl Window {
-    pub(crate) fn local_storage(&self) -> Result<Option<Storage>, ()> {
+    pub(crate) fn local_storage(&self) -> Result<Option<Storage>, Denied> {
         Ok(Some(self.local.clone()))
     }
 
-    pub(crate) fn session_storage(&self) -> Result<Option<Storage>, ()> {
+    pub(crate) fn session_storage(&self) -> Result<Option<Storage>, Denied> {
         Ok(Some(self.session.clone()))
     }
 }

@@ -141,7 +141,7 @@ impl Draft {
         let mut changed = self.clone();
         for field in &mut changed.fields {
             if BEYOND_THE_PAPER.contains(&field.name()) {
-                field.value = if is_as_in_paper { "off" } else { "on" }.to_owned();
+                field.value = String::from(if is_as_in_paper { "off" } else { "on" });
             }
         }
         changed

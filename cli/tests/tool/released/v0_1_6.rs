@@ -38,7 +38,7 @@ fn saved_figures_are_as_they_were() {
     let (_, out, _) = V0_1_6.call(&line, None);
     let changed = out.lines().filter_map(|line| line.strip_prefix("failed  "));
     // In this run, a follower kept a committed entry that `last-term-only` lets its leader overwrite.
-    assert_eq!(Vec::from_iter(changed), ["questions/01-what-if.scope"]);
+    assert_eq!(changed.collect::<Vec<_>>(), ["questions/01-what-if.scope"]);
     assert_eq!(out.matches("ok  ").count(), 15, "{out}");
 }
 

@@ -124,7 +124,7 @@ fn no_sequence_of_viewed_runs_displaces_a_run_with_acts() {
             quota,
             ..Storage::default()
         };
-        let mut tabs = [Tab::open(&local), Tab::open(&local)];
+        let mut tabs = [(); 2].map(|()| Box::new(Tab::open(&local)));
         let keys = || -> BTreeSet<_> { own_runs(&local).into_iter().map(|(key, _)| key).collect() };
         for step in 0..130 {
             let (tab, before) = (&mut tabs[draw(2)], keys());
