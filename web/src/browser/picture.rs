@@ -2,11 +2,10 @@
 
 use gloo_timers::callback::Timeout;
 use js_sys::Array;
+use quorumscope_svg::number::num;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Blob, BlobPropertyBag, Element, HtmlAnchorElement, Node, Url, XmlSerializer};
 use yew::NodeRef;
-
-use crate::svg::number::num;
 
 /// The properties that give the drawing its look.
 const LOOK: [&str; 17] = [

@@ -1,8 +1,8 @@
 //! What the search for a disaster says, and what can be done with what it found.
 
 use quorumscope_core::raft::{Harm, Variant};
-use quorumscope_core::script::Protocol;
 use quorumscope_core::search::AccountStep;
+use quorumscope_core::spec::Ability;
 use yew::prelude::*;
 
 use super::parts::clock;
@@ -103,7 +103,7 @@ pub(crate) fn variant_notice(model: &Model, buttons: Html) -> Html {
 /// Says that Zab runs as it did in an earlier release. The reader cannot dismiss it.
 pub(crate) fn behaviour_notice(model: &Model) -> Html {
     html! {
-        if model.has_behaviour_14() && model.player().header().protocol == Protocol::Zab {
+        if model.has_behaviour_14() && model.player().header().protocol.has(Ability::Epochs) {
             <div class="variant" data-behaviour="14">
                 <p><b>{ "This is an older Zab (behaviour-14): " }</b>{ "a cut breaks Zab's connections at once. In ZooKeeper and in a new run, they outlast a short cut." }</p>
             </div>
