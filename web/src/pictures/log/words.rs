@@ -63,7 +63,7 @@ pub(crate) fn hint(
                     idle(entry),
                     (view.labels.is_error(server.id, index)).then(|| ERROR.to_owned()),
                     members(view, server, entry),
-                    Some(progress(server, entry)),
+                    Some(progress(server, entry, view.violations.is_empty())),
                     view.labels
                         .refusal(server.id, index)
                         .map(|error| format!("The operation failed with {error}.")),
@@ -167,12 +167,15 @@ fn members(view: &View, server: &ServerView, entry: &EntryView) -> Option<String
     })
 }
 
-/// How far an entry has got on a server.
-fn progress(server: &ServerView, entry: &EntryView) -> String {
+/// How far an entry has got on a server. Unless the run `is_safe`, a leader may have overwritten a committed entry.
+fn progress(server: &ServerView, entry: &EntryView, is_safe: bool) -> String {
     let id = server.id;
     match (entry.committed, entry.applied, entry.durable) {
         _ if !server.up => format!("It is on the disk of {id}, which is down."),
         (.., true) if entry.content() == EntryKind::Record => format!("It is on the disk of {id}."),
+        (true, true, _) if !is_safe => format!(
+            "{id} counts this index as committed and applied. After a violation, it may have applied another entry here."
+        ),
         (true, true, _) => format!("{id} knows that it is committed, and has applied it."),
         (true, false, _) => format!("{id} knows that it is committed, and applies it next."),
         (false, _, true) => format!("{id} has stored it, but does not know it to be committed."),
