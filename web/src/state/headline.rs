@@ -28,8 +28,8 @@ pub(crate) struct ShownOutcome {
     sentence: Option<Sentence>,
     /// When it appeared, in the reader's time.
     since_ms: f64,
-    /// The run, its branch and the number of the reader's acts at that time.
-    acts: (u32, u32, u32),
+    /// The run, its branch and the number of the reader's acts at that time, and whether the reader had answered.
+    acts: (u32, u32, u32, bool),
 }
 
 impl ShownOutcome {
@@ -43,7 +43,13 @@ impl ShownOutcome {
 
     /// Keeps the outcome at the head of `state` while it is being read, unless the reader has acted or chosen since.
     pub(crate) fn keep(&mut self, state: &mut Vec<Sentence>, head: Head, model: &Model) {
-        let acts = (model.number(), model.current_branch(), model.acts);
+        let has_answered = model.player().prediction().is_some();
+        let acts = (
+            model.number(),
+            model.current_branch(),
+            model.acts,
+            has_answered,
+        );
         let next = state.first().filter(|_| head == Head::Outcome).cloned();
         if head != Head::Chosen && acts == self.acts && self.is_being_read(&model.playback) {
             state.splice(..usize::from(next.is_some()), self.sentence.clone());
@@ -236,5 +242,25 @@ fn plain(text: String) -> Sentence {
         topic: Topic::Client,
         urgency: Urgency::Calm,
         parts: vec![Part::Text(text)],
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_outcome_from_before_a_question_does_not_outlast_the_answer() {
+        let script = "ask \"Safe?\" choice \"Yes\" right choice \"No\" wrong\nwait 1s";
+        let (mut model, mut shown) = (Model::open(script, &[]), ShownOutcome::default());
+        model.meet(None);
+        let mut before = vec![plain("S3 becomes leader of term 2.".to_owned())];
+        shown.keep(&mut before, Head::Outcome, &model);
+        model.answer(0);
+        let present = vec![plain("There is no leader.".to_owned())];
+        let mut state = present.clone();
+        shown.keep(&mut state, Head::Routine, &model);
+        assert!(model.playback.playing && model.playback.adapts);
+        assert_eq!(state, present);
     }
 }
