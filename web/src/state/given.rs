@@ -92,7 +92,14 @@ impl StartingState {
     /// Puts a typed or pasted text into the cells from `start` on, with a row for each line. Returns the cell in which the
     /// text ends. If the text does not fit, nothing changes.
     pub(crate) fn enter(&mut self, start: Cell, text: &str) -> Result<Cell, String> {
-        let table: Vec<_> = lines::split(text).map(cells_of).collect();
+        let mut table: Vec<_> = lines::split(text).map(cells_of).collect();
+        // Exams print each log after its server's name. Another name stays, and is marked as wrong.
+        for (number, cells) in (start.0 + 1..).zip(&mut table) {
+            let is_own_name = cells[0].trim_end_matches(':') == format!("S{number}");
+            if is_own_name && cells.len() > 1 && start.1 >= self.fields.len() {
+                cells.remove(0);
+            }
+        }
         let (servers, fields) = (self.rows.len(), self.fields.len());
         let filled = |cells: &[String]| {
             cells
@@ -362,6 +369,7 @@ mod tests {
             (3, "1:x=−3", "log 1:x=-3"),
             (0, "4\t\t\t1\t2", "term 4 log 1 2"),
             (0, "4 s1", "term 4 vote S1"),
+            (3, "S1: 1 2\nS2\t1", "log 1 2; S2 log 1"),
             (3, "1 2\r\n\r\n1", "log 1 2; S3 log 1"),
             (3, "1\r1\u{2028}1", "log 1; S2 log 1; S3 log 1"),
         ] {
@@ -379,7 +387,7 @@ mod tests {
             (3, "1:x=é3", 3),
             (3, "1 #2", 4),
             (3, "1 term 3", 4),
-            (3, "S1: 1 2", 3),
+            (3, "S2: 1 2", 3),
             (3, "1|2", 3),
             (0, "123456789", 0),
             (0, "2:y=5", 0),
