@@ -319,12 +319,31 @@ fn a_run_can_be_watched_beyond_its_violations() {
 }
 
 #[test]
+fn a_follower_with_a_snapshot_confirms_only_an_entry_that_it_has_taken() {
+    for (keep, is_overwritten) in [(4, true), (0, false)] {
+        let (mut player, story) = crate::play::play(&format!(
+            "servers 3; off up_to_date_vote; set snapshot-keep {keep}; given S1 log 1:x=1; \
+             given S2 S3 committed 2 log 1:x=1 1:x=2 1:x=3; snapshot S2; snapshot S3; timeout S1; until S1 leader; \
+             expect violated leader_completeness"
+        ));
+        for _ in 0..30 {
+            let state = crate::play::state_line(player.world());
+            assert!(!state.contains("never committed"), "{state}\n{story}");
+            player.advance(Duration::from_millis(10));
+        }
+        let servers = player.view(&Scope::default()).servers;
+        let has_it = servers[1].log.iter().any(|entry| entry.term == 2);
+        assert_eq!([has_it, servers[0].commit > 0], [is_overwritten; 2]);
+    }
+}
+
+#[test]
 fn a_run_goes_on_after_logs_have_become_shorter_than_their_commit_index() {
-    for seed in 0..sample::size(2, 200) {
+    for seed in 0..sample::size(3, 200) {
         let change = ["set variant last-term-only", "off up_to_date_vote"][seed as usize % 2];
-        let snapshots = [0, 2][seed as usize / 2 % 2];
+        let (snapshots, keep) = [(2, 4), (2, 0), (0, 0)][seed as usize % 3];
         let (mut player, _) = crate::play::play(&format!(
-            "servers 3; seed {seed}; {change}; set snapshot-every {snapshots}; set snapshot-keep 0; given S1 log 1:x=1; \
+            "servers 3; seed {seed}; {change}; set snapshot-every {snapshots}; set snapshot-keep {keep}; given S1 log 1:x=1; \
              given S2 committed 6 log 1:x=1 1:x=2 1 1 1 1:y=3; given S3 log 1:x=1 1:x=2 1 1 1 1:y=3; timeout S1; until S1 leader; \
              expect violated leader_completeness"
         ));

@@ -102,8 +102,11 @@ impl<P: Payload> Replica<P> {
             .notes
             .exception(is_late, || Check::BeforeCommit { prev, commit })
         {
-            return AppendOutcome::Accepted {
-                match_index: self.trusted_index(),
+            return match self.conflicts_with_base(&offer) {
+                Some(refusal) => self.refuse(&offer, refusal, out),
+                None => AppendOutcome::Accepted {
+                    match_index: self.trusted_index(),
+                },
             };
         }
         if let Some(refusal) = self.fails_consistency_check(&offer) {
@@ -137,13 +140,31 @@ impl<P: Payload> Replica<P> {
     /// The last entry that this server confirms to a leader without comparing it.
     ///
     /// Every leader has the committed entries (Raft §5.4.3), but that proof needs every rule. If a rule is changed,
-    /// the server compares all that Figure 2 compares. Only the entries in its snapshot cannot be compared.
-    pub(in crate::raft) fn trusted_index(&self) -> Index {
-        if self.settings.algorithm.variant.is_none() && self.rules.protect_the_log() {
+    /// the server compares all that Figure 2 compares. Only the entries that have left its log cannot be compared.
+    fn trusted_index(&self) -> Index {
+        if self.has_safe_rules() {
             self.commit_index
         } else {
-            self.snapshot_index()
+            self.log.base().index
         }
+    }
+
+    pub(in crate::raft) fn has_safe_rules(&self) -> bool {
+        self.settings.algorithm.variant.is_none() && self.rules.protect_the_log()
+    }
+
+    /// Under a changed rule: a refusal if the leader's entry differs from the last one that has left this log. The server
+    /// can no longer replace that entry, and must not confirm it.
+    fn conflicts_with_base(&self, offer: &Offer<P>) -> Option<AppendRefusal> {
+        let base = self.log.base();
+        let theirs = offer
+            .entries
+            .iter()
+            .find(|entry| entry.index == base.index)?;
+        (theirs.term != base.term && !self.has_safe_rules()).then(|| AppendRefusal::Differs {
+            prev: theirs.position(),
+            mine: base.term,
+        })
     }
 
     /// "If the follower does not find an entry in its log with the same index and term, then it

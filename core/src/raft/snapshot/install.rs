@@ -293,7 +293,7 @@ impl<P: Payload> Replica<P> {
     ) -> InstallOutcome {
         let last = chunk.snapshot.last;
         // A snapshot of entries that every leader has adds nothing.
-        let (commit, trusted) = (self.commit_index, self.trusted_index());
+        let (commit, trusted) = (self.commit_index, self.trusted_by_snapshots());
         let check = || Check::SnapshotCommitted {
             last: last.index,
             commit,
@@ -391,6 +391,16 @@ impl<P: Payload> Replica<P> {
         out.push(Output::Persist { token, write });
     }
 
+    /// A snapshot that ends here or earlier is not compared with the log. Under a changed rule, committed entries may
+    /// differ, so only a snapshot that is older than the server's own is ignored (Figure 13).
+    fn trusted_by_snapshots(&self) -> Index {
+        if self.has_safe_rules() {
+            self.commit_index
+        } else {
+            self.snapshot_index().prev()
+        }
+    }
+
     /// "If existing log entry has same index and term as snapshot's last included entry, retain
     /// log entries following it and reply" (Figure 13): the state will get there by itself, since
     /// what a snapshot stands for is committed.
@@ -411,7 +421,9 @@ impl<P: Payload> Replica<P> {
     ) {
         let last = snapshot.last;
         let had = self.log.last_position();
-        let token = self.storage.install(self.trusted_index(), last.index);
+        let token = self
+            .storage
+            .install(self.trusted_by_snapshots(), last.index);
         self.log = Log::after(last);
         self.commit_index = last.index;
         self.partial = None;

@@ -75,6 +75,10 @@ fn way(ground: Ground<'_>, leader: ServerId, learner: ServerId) -> Option<CatchU
         ));
     }
     let last = last_shared(replica.log(), there.log(), there.commit_index());
+    // Under a changed rule, the entries that differ may be committed, and a snapshot may keep them for good.
+    if ground.world.may_commit_overruled() && lacks_committed_entry(ground, replica.log()) {
+        return None;
+    }
     if there.log().last_index() > last {
         // Entries beyond the leader's log stay until the leader has an entry for their place.
         let waits =
@@ -87,6 +91,15 @@ fn way(ground: Ground<'_>, leader: ServerId, learner: ServerId) -> Option<CatchU
         .saturating_sub(last.number());
     let is_behind = lacks > USUAL || lacks > 0 && progress.state() == ProgressState::Probe;
     is_behind.then_some(CatchUp::Entries(lacks))
+}
+
+/// Whether a leader's log lacks an entry that some server has committed.
+fn lacks_committed_entry(ground: Ground<'_>, leaders: &dyn AnyLog) -> bool {
+    let mut replicas = ground.nodes().filter_map(|node| ground.raft(node.id()));
+    replicas.any(|replica| {
+        let commit = replica.commit_index();
+        commit >= leaders.base().index && leaders.term_at(commit) != replica.log().term_at(commit)
+    })
 }
 
 /// The last entry that both logs hold. Only what is not committed can differ.
