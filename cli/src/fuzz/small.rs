@@ -125,7 +125,7 @@ mod tests {
         ("fence_checks_revision", 1),
         ("up_to_date_vote", 1),
         ("sync_before_reply", 6),
-        ("commit_bound_by_new_entries", 1),
+        ("commit_bound_by_new_entries", 3),
         ("joint_majorities", 13),
         ("one_change_at_a_time", 3),
         ("read_fresh_acks", 14),

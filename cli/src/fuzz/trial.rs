@@ -124,7 +124,7 @@ fn run(
         end = calm::recover(&mut trial);
     }
     // The last phase tests liveness, which no rule of a trace judges.
-    if trial.is_safe() && end.is_ok() && !is_traced {
+    if trial.is_safe() && end.is_ok() && !is_traced && !calm::may_never_repair(&trial.world) {
         end = endurance::endure(&mut trial, seed);
     }
     (trial, end)

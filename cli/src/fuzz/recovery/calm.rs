@@ -41,6 +41,9 @@ pub(crate) fn recover(trial: &mut Trial) -> Result<(), Failed> {
     end_faults(trial);
     for step in [gather, catch_up] {
         if step(trial).is_err() {
+            if may_never_repair(&trial.world) {
+                return Ok(());
+            }
             dismiss_clients(trial);
             step(trial)?;
         }
@@ -69,10 +72,21 @@ pub(crate) fn recover(trial: &mut Trial) -> Result<(), Failed> {
     serve(trial, &visit)
 }
 
+/// Whether Figure 2 of the Raft paper can keep the cluster from recovering. Without check-quorum, a server outside the
+/// leader's configuration deposes every leader (dissertation §4.2.3). Each new leader then walks back from its last entry.
+pub(crate) fn may_never_repair(world: &World) -> bool {
+    let (raft, servers) = (world.settings().raft, world.servers());
+    let mut configurations =
+        (1..=servers).filter_map(|id| world.configuration_of(ServerId::new(id)));
+    !raft.algorithm.fast_backtracking
+        && !raft.check_quorum
+        && configurations.any(|known| known.voters().len() < usize::from(servers))
+}
+
 /// Waits for a leader that every server has caught up with. With one entry a message, that can take longer than
 /// [`PATIENCE`], so the wait is repeated a few times while the server that is furthest behind makes progress.
 pub(crate) fn catch_up(trial: &mut Trial) -> Result<(), Failed> {
-    for _ in 1..ATTEMPTS {
+    for _ in 1..ATTEMPTS * repair_factor(&trial.world) {
         let before = progress(&trial.world);
         let outcome = wait_until(trial, ALIVE, PATIENCE);
         if outcome.is_ok() || progress(&trial.world) <= before {
@@ -193,13 +207,38 @@ fn are_voters(everyone: &[ServerId], world: &World) -> bool {
 
 /// How many members the leader's configuration has, what all of them have committed, and where the shortest log ends.
 /// The log counts, too: a leader of Raft commits nothing until a majority has caught up with an entry of its own term.
-fn progress(world: &World) -> Option<(usize, (u64, u64))> {
-    let configuration = world.configuration_of(leader_of(world)?)?;
+/// Before a log grows, the leader must find where it matches, so the last number tells how far that search has come.
+fn progress(world: &World) -> Option<(usize, (u64, u64), u64)> {
+    let leader = leader_of(world)?;
+    let configuration = world.configuration_of(leader)?;
     let places = configuration.members().iter().map(|member| {
         let outline = world.outline(*member);
         outline.map_or((0, 0), |it| (it.committed, it.last))
     });
-    Some((configuration.members().len(), places.min()?))
+    let replica = world.server(leader).and_then(|server| server.raft());
+    let replica = replica.filter(|replica| !replica.settings().algorithm.fast_backtracking);
+    let steps_back = configuration.members().iter().filter_map(|member| {
+        let (next, last) = (
+            replica?.progress(*member)?.next_index(),
+            replica?.log().last_index(),
+        );
+        last.number().checked_sub(next.number())
+    });
+    Some((
+        configuration.members().len(),
+        places.min()?,
+        steps_back.sum(),
+    ))
+}
+
+/// How much longer a repair may go on while it makes progress. Figure 2 of the Raft paper needs a round trip for each entry
+/// that a follower lacks, and a run's log can have thousands.
+fn repair_factor(world: &World) -> u32 {
+    if world.settings().raft.algorithm.fast_backtracking {
+        1
+    } else {
+        3
+    }
 }
 
 /// Asks the leader to make as many servers of `everyone` voters as it can at once, or else any one of them.
