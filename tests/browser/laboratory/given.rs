@@ -96,7 +96,7 @@ fn typed_logs_stay_in_my_runs_when_another_run_replaces_them() {
 fn one_choice_in_settings_gives_raft_as_in_the_paper() {
     let page = Page::still();
     page.push("Settings");
-    page.click("dialog [name=paper] option[value=on]");
+    page.choose("dialog select[name=paper]", "on");
     page.wait_until("$('dialog [name=fast-backtracking]').value === 'off'");
     page.push("Start over");
     page.wait_until(
