@@ -329,7 +329,8 @@ fn a_follower_with_a_snapshot_confirms_only_an_entry_that_it_has_taken() {
         for _ in 0..30 {
             let state = crate::play::state_line(player.world());
             assert!(!state.contains("never committed"), "{state}\n{story}");
-            player.advance(Duration::from_millis(10));
+            // A further violation ends a wait early.
+            let _ = player.run("wait 10ms");
         }
         let servers = player.view(&Scope::default()).servers;
         let has_it = servers[1].log.iter().any(|entry| entry.term == 2);

@@ -72,7 +72,7 @@ fn run_whole(
     settings: &[Setting],
 ) -> (Trial, Result<(), calm::Failed>) {
     let (mut trial, mut end) = run(seed, options, settings, false);
-    if trial.is_safe() && end.is_ok() {
+    if trial.is_safe() && end.is_ok() && !calm::may_never_repair(&trial.world) {
         end = procedures::operate(&mut trial);
     }
     (trial, end)
