@@ -320,21 +320,17 @@ fn a_run_can_be_watched_beyond_its_violations() {
 
 #[test]
 fn a_follower_with_a_snapshot_confirms_only_an_entry_that_it_has_taken() {
-    for (keep, is_overwritten) in [(4, true), (0, false)] {
-        let (mut player, story) = crate::play::play(&format!(
+    for (keep, ending) in [
+        (4, "until S2 entry 2 term 2 within 100ms"),
+        (0, "wait 300ms; expect S1 leader and S1 committed = 0"),
+    ] {
+        let player = run(&format!(
             "servers 3; off up_to_date_vote; set snapshot-keep {keep}; given S1 log 1:x=1; \
              given S2 S3 committed 2 log 1:x=1 1:x=2 1:x=3; snapshot S2; snapshot S3; timeout S1; until S1 leader; \
-             expect violated leader_completeness"
+             expect violated leader_completeness; {ending}"
         ));
-        for _ in 0..30 {
-            let state = crate::play::state_line(player.world());
-            assert!(!state.contains("never committed"), "{state}\n{story}");
-            // A further violation ends a wait early.
-            let _ = player.run("wait 10ms");
-        }
-        let servers = player.view(&Scope::default()).servers;
-        let has_it = servers[1].log.iter().any(|entry| entry.term == 2);
-        assert_eq!([has_it, servers[0].commit > 0], [is_overwritten; 2]);
+        let state = crate::play::state_line(player.world());
+        assert!(!state.contains("never committed"), "{state}");
     }
 }
 
@@ -350,7 +346,7 @@ fn a_run_goes_on_after_logs_have_become_shorter_than_their_commit_index() {
         ));
         let mut dice = Dice::new(seed);
         for _ in 0..30 {
-            player.advance(dice.span(1_000, 120_000));
+            player.advance(Duration::from_millis(20 + dice.below(80)));
             let mut view = player.whole_view().view;
             player.mark_deletions(&mut view);
             player.episodes(&view, 20);

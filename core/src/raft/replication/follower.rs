@@ -102,11 +102,15 @@ impl<P: Payload> Replica<P> {
             .notes
             .exception(is_late, || Check::BeforeCommit { prev, commit })
         {
+            let mut match_index = self.trusted_index();
+            // Under a changed rule, a reply to a heartbeat must not let the leader commit entries that may differ.
+            if !self.has_safe_rules() {
+                let last_new = Index::new(prev.number() + offer.entries.len() as u64);
+                match_index = match_index.min(last_new.max(offer.commit));
+            }
             return match self.conflicts_with_base(&offer) {
                 Some(refusal) => self.refuse(&offer, refusal, out),
-                None => AppendOutcome::Accepted {
-                    match_index: self.trusted_index(),
-                },
+                None => AppendOutcome::Accepted { match_index },
             };
         }
         if let Some(refusal) = self.fails_consistency_check(&offer) {
