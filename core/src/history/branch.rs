@@ -6,10 +6,7 @@ use serde::Serialize;
 
 use super::cursor::{Cursor, Frontier};
 use super::goal::Watches;
-use super::journal::Journal;
 use super::keyframes::Keyframes;
-use super::moments::Moments;
-use super::outcomes::{Outcomes, Scene};
 use super::program::{Note, Program, Waiting, Want};
 use super::recording::{BEHAVIOUR, Recording, Timed};
 use super::release::Replay;
@@ -24,6 +21,9 @@ use crate::sim::ground::leader_of;
 use crate::sim::{Record, World};
 use crate::time::Time;
 use crate::view::digest_of;
+use crate::view::story::record::journal::Journal;
+use crate::view::story::record::moments::Moments;
+use crate::view::story::record::{Outcomes, Scene};
 
 /// A branch, for a list of them.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]

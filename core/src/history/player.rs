@@ -1,6 +1,5 @@
 //! A run being watched and made.
 
-mod act_words;
 mod archive;
 mod causes;
 mod check;
@@ -43,6 +42,7 @@ use crate::script::{
 };
 use crate::sim::{Record, World};
 use crate::time::{Duration, Time};
+use crate::view::story::words::acts as act_words;
 use crate::view::what_is_so;
 
 pub use archive::{Archive, Restorer};

@@ -1,6 +1,5 @@
 //! The story as requests, acts and incidents. The steps of the protocol are left to their [paths](super::Follower).
 
-pub(super) use super::act_words::request_of;
 use super::{Player, act_words, news};
 use crate::client::ClientFact;
 use crate::explain::{Explain, Weight};
@@ -12,6 +11,7 @@ use crate::script::{ClientAction, Command};
 use crate::sim::{Fact, Record, WorldFact};
 use crate::sorting::SharedSort;
 use crate::time::Time;
+pub(super) use crate::view::story::words::acts::request_of;
 use crate::view::{
     About, Episode, LineView, News, RequestId, RowView, Tone, View, is_heard, line_of,
     partition_words,

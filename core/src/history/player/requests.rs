@@ -5,12 +5,12 @@ use super::episodes::row;
 use crate::client::ClientFact;
 use crate::explain::Explain;
 use crate::gist::FactKind;
-use crate::history::outcomes::EndedRequest;
 use crate::ids::ClientId;
 use crate::sim::{ClientNode, Fact};
 use crate::spec::Ability;
 use crate::time::{Duration, Time};
 use crate::view::standing::OperationStanding;
+use crate::view::story::record::EndedRequest;
 use crate::view::{
     ClientStatus, Episode, HistoryView, Judgement, OperationView, Outcome, RequestId, Subject,
     View, effect_words, key_of, operation_view, operations_of,

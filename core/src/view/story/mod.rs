@@ -4,14 +4,14 @@
 //! told is a [`Weight`]: with `Turn` only the moments that change something for good, with `Step`
 //! every step of the protocol, and with `Quiet` everything, a line a row.
 
-mod alike;
 #[cfg(test)]
 mod cause_tests;
-mod plain;
-pub(crate) mod recipes;
+pub(crate) mod episode;
+pub(crate) mod record;
+mod rows;
 #[cfg(test)]
 mod tests;
-mod wording;
+pub(crate) mod words;
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -27,11 +27,11 @@ use crate::sim::{Fact, Record, World, WorldFact};
 use crate::sorting::SharedSort;
 use crate::zab::ZabFact;
 
-use alike::{Alike, alike, is_routine, rejection};
-pub(crate) use alike::{List, Span};
-pub(crate) use plain::{Memory, absence_words, effect_words, partition_words};
-use wording::Worded;
-pub(crate) use wording::{plain_line, word};
+use rows::alike::{Alike, alike, is_routine, rejection};
+pub(crate) use rows::alike::{List, Span};
+use words::Worded;
+pub(crate) use words::plain::{Memory, absence_words, effect_words, partition_words};
+pub(crate) use words::{plain_line, word};
 
 /// How many rows back a fact may still join one that is alike.
 const REACH: usize = 16;
@@ -159,7 +159,7 @@ pub(crate) fn is_told(record: &Record, least: Weight) -> bool {
 
 /// Whether a story that tells so much needs to hear of a fact: it tells it, or refers to it later.
 pub(crate) fn is_heard(record: &Record, least: Weight) -> bool {
-    is_told(record, least) || plain::is_remembered(&record.fact)
+    is_told(record, least) || words::plain::is_remembered(&record.fact)
 }
 
 /// After a fault or a new leader, the same words mean something new.

@@ -22,7 +22,7 @@ const MAX_SPANS: usize = 256;
 
 /// Records in the order of their events. Branches share the records of their common past.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Moments {
+pub(crate) struct Moments {
     records: VecDeque<Arc<Record>>,
     /// How many of the records are acts.
     acts: usize,
@@ -44,7 +44,7 @@ fn is_repetitive(record: &Record) -> bool {
 
 impl Moments {
     /// Keeps a record if the story needs it. Returns whether it is a key moment.
-    pub(super) fn hear(&mut self, record: &Record) -> bool {
+    pub(crate) fn hear(&mut self, record: &Record) -> bool {
         let is_key = is_heard(record, Weight::Turn);
         if is_key {
             self.extend_spans(record.time);
@@ -61,7 +61,7 @@ impl Moments {
     }
 
     /// Keeps an earlier record that a key moment refers to.
-    pub(super) fn insert(&mut self, record: &Record) {
+    pub(crate) fn insert(&mut self, record: &Record) {
         if self.of(record.event).all(|known| known != record) {
             let place = self.end_of(record.event);
             self.records.insert(place, Arc::new(record.clone()));
@@ -103,28 +103,28 @@ impl Moments {
     }
 
     /// The records up to and with those of `event`, newest first.
-    pub(super) fn until(&self, event: EventId) -> impl Iterator<Item = &Record> + Clone {
+    pub(crate) fn until(&self, event: EventId) -> impl Iterator<Item = &Record> + Clone {
         let records = self.records.range(..self.end_of(event));
         records.rev().map(Arc::as_ref)
     }
 
     /// The records of one event.
-    pub(super) fn of(&self, event: EventId) -> impl Iterator<Item = &Record> {
+    pub(crate) fn of(&self, event: EventId) -> impl Iterator<Item = &Record> {
         let first = self.records.partition_point(|record| record.event < event);
         let records = self.records.range(first..self.end_of(event));
         records.map(Arc::as_ref)
     }
 
-    pub(super) const fn thinned_until(&self) -> Option<Time> {
+    pub(crate) const fn thinned_until(&self) -> Option<Time> {
         self.thinned_until
     }
 
-    pub(super) fn spans(&self) -> &[(Time, Time)] {
+    pub(crate) fn spans(&self) -> &[(Time, Time)] {
         &self.spans
     }
 
     /// The key moments as they were at `now`, when `event` had happened.
-    pub(super) fn up_to(&self, event: EventId, now: Time) -> Self {
+    pub(crate) fn up_to(&self, event: EventId, now: Time) -> Self {
         let records: VecDeque<_> = self.records.range(..self.end_of(event)).cloned().collect();
         let spans = self.spans.iter().filter(|(first, _)| *first <= now);
         Self {

@@ -1,7 +1,6 @@
 //! What a key moment says to a reader who has never seen the service's notation: `A creates /app`
 //! where each step reads `A: create /app → /app`.
 
-use super::alike::List;
 use super::recipes;
 use crate::client::ClientFact;
 use crate::client::recipes::Progress;
@@ -10,6 +9,7 @@ use crate::raft::{RaftFact, Role, StepDownReason, Term, VoteRefusal};
 use crate::server::ServerFact;
 use crate::sim::{Fact, Record, WorldFact};
 use crate::sorted::SortedMap;
+use crate::view::List;
 use crate::view::circumstance::Session;
 use crate::zookeeper::{Data, ErrorCode, Reply, Request, Response, SessionId};
 
@@ -32,7 +32,7 @@ pub(crate) struct Memory<'a> {
 }
 
 /// Whether a later moment refers to a fact that has no row of its own.
-pub(super) const fn is_remembered(fact: &Fact) -> bool {
+pub(crate) const fn is_remembered(fact: &Fact) -> bool {
     matches!(
         fact,
         Fact::Raft(RaftFact::VoteDenied {
@@ -44,7 +44,7 @@ pub(super) const fn is_remembered(fact: &Fact) -> bool {
 
 impl<'a> Memory<'a> {
     /// What the records alone show of the session that a fact ends.
-    pub(super) fn session(&self, fact: &Fact) -> Option<Session> {
+    pub(crate) fn session(&self, fact: &Fact) -> Option<Session> {
         let Fact::Server(
             ServerFact::SessionSilent { session } | ServerFact::SessionExpired { session },
         ) = fact
@@ -59,11 +59,11 @@ impl<'a> Memory<'a> {
         })
     }
 
-    pub(super) fn is_repeat(&self, record: &Record) -> bool {
+    pub(crate) fn is_repeat(&self, record: &Record) -> bool {
         recipes::is_repeat(record, &self.inputs)
     }
 
-    pub(super) fn hear(&mut self, record: &'a Record) {
+    pub(crate) fn hear(&mut self, record: &'a Record) {
         if let Fact::Client(ClientFact::Answered { .. } | ClientFact::Notified { .. }) = record.fact
         {
             self.inputs.push(record);
@@ -100,7 +100,7 @@ impl<'a> Memory<'a> {
     }
 
     /// A key moment in words, where they differ from those of the step.
-    pub(super) fn tell(&self, record: &Record, session: Option<Session>) -> Option<Told> {
+    pub(crate) fn tell(&self, record: &Record, session: Option<Session>) -> Option<Told> {
         if let Fact::World(WorldFact::Partitioned { groups }) = &record.fact {
             return Some((partition_words("you", groups)?, None));
         }
@@ -312,7 +312,7 @@ pub(crate) fn effect_words(
     Some(format!("{client} {verb}s {object}"))
 }
 
-pub(super) fn quoted(data: Option<&Data>) -> String {
+pub(crate) fn quoted(data: Option<&Data>) -> String {
     match data {
         Some(data) => format!("{:?}", String::from_utf8_lossy(data.bytes())),
         None => "no data".into(),

@@ -14,17 +14,17 @@ use crate::zab::ZabFact;
 
 /// How far a write had come after an event.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(in crate::history) struct Stage {
+pub(crate) struct Stage {
     holders: Vec<ServerId>,
     /// Whether a majority has ever had it at one time.
     had_majority: bool,
     /// Its outcome, and the record at which that came about.
-    pub(in crate::history) end: Option<(Record, WriteEnd)>,
-    pub(in crate::history) is_final: bool,
+    pub(crate) end: Option<(Record, WriteEnd)>,
+    pub(crate) is_final: bool,
 }
 
 #[derive(Clone, Debug, Default)]
-pub(in crate::history) struct Writes {
+pub(crate) struct Writes {
     /// The stages of each write of the run.
     stages: Vec<Timeline<Stage>>,
     /// The places of the writes whose latest stage may not be final.
@@ -36,19 +36,19 @@ pub(in crate::history) struct Writes {
 }
 
 impl Writes {
-    pub(in crate::history) fn stage(&self, write: &DirectWrite, event: EventId) -> Option<&Stage> {
+    pub(crate) fn stage(&self, write: &DirectWrite, event: EventId) -> Option<&Stage> {
         self.stages
             .get(write.number as usize - 1)?
             .until(event)
             .next()
     }
 
-    pub(in crate::history) fn has_news_at(&self, event: EventId) -> bool {
+    pub(crate) fn has_news_at(&self, event: EventId) -> bool {
         self.ends.of(event).next().is_some()
     }
 
     /// Returns the uncommitted writes that have just left a log, each with the server.
-    pub(super) fn hear<'a>(&mut self, scene: &Scene<'a>) -> Vec<(ServerId, &'a DirectWrite)> {
+    pub(crate) fn hear<'a>(&mut self, scene: &Scene<'a>) -> Vec<(ServerId, &'a DirectWrite)> {
         let (writes, event) = (scene.world.direct_writes(), scene.world.event());
         let mut dropped = Vec::new();
         if writes.is_empty() {
@@ -107,7 +107,7 @@ impl Writes {
         dropped
     }
 
-    pub(super) fn up_to(&self, event: EventId) -> Self {
+    pub(crate) fn up_to(&self, event: EventId) -> Self {
         let stages = self.stages.iter().map(|stages| stages.up_to(event));
         let stages: Vec<_> = stages.take_while(|stages| !stages.0.is_empty()).collect();
         Self {

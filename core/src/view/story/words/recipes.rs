@@ -150,14 +150,14 @@ fn trigger<'a>(record: &Record, inputs: &[&'a Record]) -> Option<&'a Fact> {
 }
 
 /// Whether a member of a group only sets out to list the others. The list that it then gets is the news.
-pub(super) fn is_repeat(record: &Record, inputs: &[&Record]) -> bool {
+pub(crate) fn is_repeat(record: &Record, inputs: &[&Record]) -> bool {
     matches!(&record.fact, Fact::Client(ClientFact::Recipe { call, progress: Progress::Holds, .. })
         if call.kind == Kind::Group
             && trigger(record, inputs).is_some_and(|fact| finding(call, fact).is_none()))
 }
 
 /// What a recipe has come to with `record`. `inputs` are the answers and watch events up to then.
-pub(super) fn result(
+pub(crate) fn result(
     call: &Call,
     progress: Progress,
     record: &Record,

@@ -1,12 +1,12 @@
 //! The words for direct writes and their fates.
 
-use super::causes::{Decision, Naming};
-use super::{LineView, List};
 use crate::base::direct::path_of;
 use crate::ids::{Endpoint, ServerId, Zxid};
 use crate::sentence::verb;
 use crate::sim::{DirectWrite, World};
 use crate::spec::Ability;
+use crate::view::causes::{Decision, Naming};
+use crate::view::{LineView, List};
 
 /// The znode or key that these writes set, if they all set the same one.
 pub(crate) fn key(world: &World, writes: &[DirectWrite]) -> Option<String> {
@@ -146,7 +146,7 @@ fn places(naming: Naming, writes: &[DirectWrite]) -> String {
 }
 
 /// Like [`values`], for writes between which the run has had others.
-pub(super) fn scattered_values(writes: &[DirectWrite]) -> String {
+pub(crate) fn scattered_values(writes: &[DirectWrite]) -> String {
     let series = writes.chunk_by(|one, next| one.number + 1 == next.number);
     series.map(values).collect::<Vec<_>>().join(" and ")
 }
@@ -194,7 +194,7 @@ pub(crate) enum Loss {
 
 impl WriteEnd {
     /// The outcome of writes in a row, and its reason.
-    pub(super) fn clauses(self, writes: &[DirectWrite]) -> (String, Option<String>) {
+    pub(crate) fn clauses(self, writes: &[DirectWrite]) -> (String, Option<String>) {
         let [they, them, are] = [("it", "they"), ("it", "them"), ("is", "are")]
             .map(|(one, many)| verb(writes.len(), one, many));
         match self {
@@ -254,7 +254,7 @@ pub(crate) fn amend(
     line: &mut LineView,
 ) {
     let column = |write: &DirectWrite| match Naming::of(world) {
-        Naming::Zxid => super::zab::place_of(world, Zxid::of_number(write.entry.position)),
+        Naming::Zxid => crate::view::zab::place_of(world, Zxid::of_number(write.entry.position)),
         _ => write.entry.position,
     };
     // A write that is lost has left its column to another entry.

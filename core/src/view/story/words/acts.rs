@@ -7,7 +7,7 @@ use crate::view::recipe_words;
 use crate::zookeeper::Request;
 
 /// What a command asks a client for, if that is an operation or a recipe: `asked A to create /app`.
-pub(super) fn asked(command: &Command) -> Option<String> {
+pub(crate) fn asked(command: &Command) -> Option<String> {
     let (client, wish) = match command {
         Command::Client { client, action } => (client, wish(action)?),
         Command::Call { client, .. } => {
@@ -18,7 +18,7 @@ pub(super) fn asked(command: &Command) -> Option<String> {
     Some(format!("asked {client} to {wish}"))
 }
 
-pub(super) fn wish(action: &ClientAction) -> Option<String> {
+pub(crate) fn wish(action: &ClientAction) -> Option<String> {
     Some(match action {
         ClientAction::Request(operation) => {
             let request = Request::from(operation);
@@ -49,7 +49,7 @@ fn verb(request: &Request) -> Option<&'static str> {
 }
 
 /// What any command has done: `you asked A to move to S1`.
-pub(super) fn done(actor: &str, command: &Command) -> String {
+pub(crate) fn done(actor: &str, command: &Command) -> String {
     let asked_to = |who: &dyn std::fmt::Display, wish: &str| format!("asked {who} to {wish}");
     let deed = match command {
         Command::Client {
@@ -88,7 +88,7 @@ pub(super) fn done(actor: &str, command: &Command) -> String {
 }
 
 /// A command without the name of its client.
-pub(super) fn request_of(command: &Command, client: ClientId) -> String {
+pub(crate) fn request_of(command: &Command, client: ClientId) -> String {
     let line = command.to_string();
     let request = line.strip_prefix(&format!("client {client} "));
     request.unwrap_or(&line).to_owned()

@@ -112,7 +112,7 @@ impl Campaign {
 }
 
 impl Outcomes {
-    pub(super) fn election_outcome(
+    pub(crate) fn election_outcome(
         &self,
         scene: &Scene<'_>,
         record: &Record,
@@ -202,7 +202,7 @@ impl Outcomes {
     }
 
     /// Whether the refusal of a candidate in a term is among the latest news at `event`.
-    pub(in crate::history) fn is_refused(
+    pub(crate) fn is_refused(
         &self,
         server: ServerId,
         lost: Term,

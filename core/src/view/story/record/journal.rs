@@ -10,14 +10,14 @@ const MOST: usize = 20_000;
 
 /// Records in the order of their events.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Journal {
+pub(crate) struct Journal {
     records: VecDeque<Record>,
     /// Whether older records were dropped.
     cut: bool,
 }
 
 impl Journal {
-    pub(super) fn extend(&mut self, records: impl IntoIterator<Item = Record>) {
+    pub(crate) fn extend(&mut self, records: impl IntoIterator<Item = Record>) {
         self.records.extend(records);
         while self.records.len() > MOST {
             self.records.pop_front();
@@ -26,7 +26,7 @@ impl Journal {
     }
 
     /// Whether every record since `event` is here.
-    pub(super) fn covers(&self, event: EventId) -> bool {
+    pub(crate) fn covers(&self, event: EventId) -> bool {
         !self.cut
             || self
                 .records
@@ -35,27 +35,27 @@ impl Journal {
     }
 
     /// The records up to and with those of `event`, newest first.
-    pub(super) fn until(&self, event: EventId) -> impl Iterator<Item = &Record> {
+    pub(crate) fn until(&self, event: EventId) -> impl Iterator<Item = &Record> {
         let end = self.records.partition_point(|record| record.event <= event);
         self.records.range(..end).rev()
     }
 
     /// The records of the events after `event`, or all, oldest first.
-    pub(super) fn after(&self, event: Option<EventId>) -> impl Iterator<Item = &Record> {
+    pub(crate) fn after(&self, event: Option<EventId>) -> impl Iterator<Item = &Record> {
         let known = |record: &Record| event.is_some_and(|event| record.event <= event);
         let first = self.records.partition_point(known);
         self.records.range(first..)
     }
 
     /// The records of one event.
-    pub(super) fn of(&self, event: EventId) -> impl Iterator<Item = &Record> {
+    pub(crate) fn of(&self, event: EventId) -> impl Iterator<Item = &Record> {
         let first = self.records.partition_point(|record| record.event < event);
         let end = self.records.partition_point(|record| record.event <= event);
         self.records.range(first..end)
     }
 
     /// The journal as it was when `event` had happened.
-    pub(super) fn up_to(&self, event: EventId) -> Self {
+    pub(crate) fn up_to(&self, event: EventId) -> Self {
         let end = self.records.partition_point(|record| record.event <= event);
         Self {
             records: self.records.range(..end).cloned().collect(),

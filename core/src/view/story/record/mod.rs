@@ -5,21 +5,24 @@
 
 mod circumstances;
 mod elections;
+pub(crate) mod journal;
 mod logs;
+pub(crate) mod moments;
+pub(crate) mod news;
 mod requests;
 mod writes;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::journal::Journal;
-use super::moments::{MAX_KEY_MOMENTS, Moments};
 use crate::check::History;
 use crate::ids::{Endpoint, EventId};
 use crate::sim::{Record, World};
 use crate::view::circumstance::Circumstance;
 use crate::view::{News, NewsKind};
-pub(super) use requests::EndedRequest;
+use journal::Journal;
+use moments::{MAX_KEY_MOMENTS, Moments};
+pub(crate) use requests::EndedRequest;
 
 /// A list keeps so many entries. An outcome has at least two key moments as a rule, so the story is thinned first.
 const MAX_ENTRIES: usize = MAX_KEY_MOMENTS / 2;
@@ -30,7 +33,7 @@ const HAS_EPISODES: bool = cfg!(any(feature = "zab", not(feature = "_figure")));
 
 /// Entries in the order of their events. Branches share the entries of their common past.
 #[derive(Clone, Debug)]
-pub(super) struct Timeline<T>(VecDeque<(EventId, Arc<T>)>);
+pub(crate) struct Timeline<T>(VecDeque<(EventId, Arc<T>)>);
 
 impl<T> Default for Timeline<T> {
     fn default() -> Self {
@@ -51,7 +54,7 @@ impl<T> Timeline<T> {
     }
 
     /// The entries up to and with those of `event`, newest first.
-    pub(super) fn until(&self, event: EventId) -> impl Iterator<Item = &T> {
+    pub(crate) fn until(&self, event: EventId) -> impl Iterator<Item = &T> {
         self.0
             .range(..self.end_of(event))
             .rev()
@@ -59,7 +62,7 @@ impl<T> Timeline<T> {
     }
 
     /// The entries of one event.
-    pub(super) fn of(&self, event: EventId) -> impl Iterator<Item = &T> {
+    pub(crate) fn of(&self, event: EventId) -> impl Iterator<Item = &T> {
         let earlier = self.0.range(..self.end_of(event)).rev();
         earlier.map_while(move |(own, entry)| (*own == event).then_some(&**entry))
     }
@@ -70,27 +73,27 @@ impl<T> Timeline<T> {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Outcomes {
-    pub(super) incidents: Timeline<News>,
-    pub(super) requests: Timeline<EndedRequest>,
-    pub(super) writes: writes::Writes,
+pub(crate) struct Outcomes {
+    pub(crate) incidents: Timeline<News>,
+    pub(crate) requests: Timeline<EndedRequest>,
+    pub(crate) writes: writes::Writes,
     /// Without fast backtracking: the messages that have failed a follower's consistency check.
-    pub(super) rejections: Timeline<Record>,
+    pub(crate) rejections: Timeline<Record>,
     circumstances: Timeline<(Record, Circumstance)>,
     /// Under Zab: the entries that a follower will drop when it saves the snapshot that it has just received.
     strays: Timeline<logs::Stray>,
 }
 
 /// A branch right after an event or a command.
-pub(super) struct Scene<'a> {
-    pub(super) world: &'a World,
-    pub(super) history: &'a History,
+pub(crate) struct Scene<'a> {
+    pub(crate) world: &'a World,
+    pub(crate) history: &'a History,
     /// The new records. The journal and the key moments do not have them yet.
-    pub(super) records: &'a [Record],
-    pub(super) journal: &'a Journal,
-    pub(super) moments: &'a Moments,
+    pub(crate) records: &'a [Record],
+    pub(crate) journal: &'a Journal,
+    pub(crate) moments: &'a Moments,
     /// The last event of the latest command.
-    pub(super) last_act: Option<EventId>,
+    pub(crate) last_act: Option<EventId>,
 }
 
 impl Scene<'_> {
@@ -110,7 +113,7 @@ impl Scene<'_> {
 }
 
 impl Outcomes {
-    pub(super) fn hear(&mut self, scene: &Scene<'_>) {
+    pub(crate) fn hear(&mut self, scene: &Scene<'_>) {
         let dropped = if HAS_EPISODES {
             self.writes.hear(scene)
         } else {
@@ -140,7 +143,7 @@ impl Outcomes {
         })
     }
 
-    pub(super) fn circumstance(&self, record: &Record) -> Option<&Circumstance> {
+    pub(crate) fn circumstance(&self, record: &Record) -> Option<&Circumstance> {
         // A traced replay gives the same record a more exact cause.
         let mut noted = self.circumstances.of(record.event);
         let own = noted.find(|(own, _)| own.who == record.who && own.fact == record.fact);
@@ -148,7 +151,7 @@ impl Outcomes {
     }
 
     /// The record as it was when `event` had happened.
-    pub(super) fn up_to(&self, event: EventId) -> Self {
+    pub(crate) fn up_to(&self, event: EventId) -> Self {
         Self {
             incidents: self.incidents.up_to(event),
             requests: self.requests.up_to(event),

@@ -15,7 +15,7 @@ use crate::zookeeper::Zxid;
 
 /// What a fact has in common with others.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Alike {
+pub(crate) enum Alike {
     /// Several servers do the same; `many` is how that is said of them, and `why` holds for all.
     Together {
         what: String,
@@ -63,7 +63,7 @@ pub(crate) enum Span {
 
 impl Alike {
     /// Whether it belongs into the same row.
-    pub(super) fn is_like(&self, other: &Self) -> bool {
+    pub(crate) fn is_like(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Together { what, .. }, Self::Together { what: other, .. })
             | (Self::Echo { what }, Self::Echo { what: other }) => what == other,
@@ -114,11 +114,11 @@ impl Alike {
     }
 
     /// Whether it joins only the row right before it: what came between would be told out of order.
-    pub(super) const fn follows_directly(&self) -> bool {
+    pub(crate) const fn follows_directly(&self) -> bool {
         matches!(self, Self::Commits { .. } | Self::Again { .. })
     }
 
-    pub(super) fn absorb(&mut self, later: &Self) {
+    pub(crate) fn absorb(&mut self, later: &Self) {
         match (self, later) {
             (Self::Commits { span, .. }, Self::Commits { span: next, .. }) => {
                 *span = match (*span, *next) {
@@ -165,7 +165,7 @@ impl Alike {
 
     /// The news and the reason of a row that stands for several facts. Nothing if that of the first
     /// stands for all of them.
-    pub(super) fn tell(&self, all: &[Endpoint], facts: usize) -> Option<(String, Option<String>)> {
+    pub(crate) fn tell(&self, all: &[Endpoint], facts: usize) -> Option<(String, Option<String>)> {
         let who = List(all);
         match self {
             Self::Together { what, many, why } if all.len() > 1 => {
@@ -227,7 +227,7 @@ impl Alike {
 }
 
 /// What may be told together with others.
-pub(super) fn alike(record: &Record) -> Option<Alike> {
+pub(crate) fn alike(record: &Record) -> Option<Alike> {
     let who = record.who;
     match &record.fact {
         Fact::Raft(fact) => raft(fact, who),
@@ -269,7 +269,7 @@ pub(super) fn alike(record: &Record) -> Option<Alike> {
 }
 
 /// A rejection, or a leader's reaction to it, in a run in which leaders go back by one entry at a time.
-pub(super) fn rejection(record: &Record) -> Option<Alike> {
+pub(crate) fn rejection(record: &Record) -> Option<Alike> {
     let (Fact::Raft(fact), Some(Endpoint::Server(server))) = (&record.fact, record.who) else {
         return None;
     };
@@ -400,7 +400,7 @@ fn zab(fact: &ZabFact, who: Option<Endpoint>) -> Option<Alike> {
 }
 
 /// What is no moment of its own though it is told as a turn: what follows from it is.
-pub(super) fn is_routine(fact: &Fact) -> bool {
+pub(crate) fn is_routine(fact: &Fact) -> bool {
     match fact {
         Fact::Zab(fact) => match fact {
             ZabFact::EpochBegun { .. }

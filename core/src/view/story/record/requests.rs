@@ -11,18 +11,18 @@ use crate::view::key_of;
 
 /// A request that was answered, or whose client was killed.
 #[derive(Clone, Debug)]
-pub(in crate::history) struct EndedRequest {
-    pub(in crate::history) event: EventId,
-    pub(in crate::history) time: Time,
-    pub(in crate::history) client: ClientId,
-    pub(in crate::history) operation: Operation,
-    pub(in crate::history) verdict: Option<Verdict>,
+pub(crate) struct EndedRequest {
+    pub(crate) event: EventId,
+    pub(crate) time: Time,
+    pub(crate) client: ClientId,
+    pub(crate) operation: Operation,
+    pub(crate) verdict: Option<Verdict>,
     /// The client's latest recipe that works on the request's znode.
-    pub(in crate::history) recipe: Option<Box<Call>>,
+    pub(crate) recipe: Option<Box<Call>>,
 }
 
 impl Outcomes {
-    pub(super) fn note_requests(&mut self, scene: &Scene<'_>, record: &Record) {
+    pub(crate) fn note_requests(&mut self, scene: &Scene<'_>, record: &Record) {
         let (client, answered) = match (&record.fact, record.who) {
             (Fact::Client(ClientFact::Answered { number, .. }), Some(Endpoint::Client(client))) => {
                 (client, Some(*number))

@@ -2,15 +2,15 @@
 
 use std::fmt;
 
-use super::causes::Naming;
-use super::direct::{self, WriteEnd};
-use super::{List, line_of, sentence};
 use crate::explain::Explain;
 use crate::ids::{Endpoint, ServerId};
 use crate::raft::Term;
 use crate::sentence::verb;
 use crate::sim::{DirectWrite, Record};
 use crate::time::Time;
+use crate::view::causes::Naming;
+use crate::view::direct::{self, WriteEnd};
+use crate::view::{List, line_of, sentence};
 
 /// A settled outcome. It is displayed as whole sentences.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -72,7 +72,7 @@ pub(crate) enum Detail {
     SteppedDown,
     /// A leader, its epoch, and how that epoch has ended.
     EpochEnded(ServerId, u64, EpochEnd),
-    Expired(super::circumstance::Session),
+    Expired(crate::view::circumstance::Session),
 }
 
 /// The end of a log that a server has deleted.
@@ -153,7 +153,7 @@ impl News {
             Detail::Write(writes, end) => end.clauses(writes),
             Detail::Deleted(cut) => cut.clauses(&self.record),
             Detail::Entries(leader, first, last) => {
-                let entries = super::story::Span::Entries(*first, *last);
+                let entries = crate::view::story::Span::Entries(*first, *last);
                 caught_up(leader, &format!("the missing {entries}"))
             }
             Detail::Transactions(leader, count) => {

@@ -2,9 +2,6 @@
 
 use std::fmt;
 
-use super::List;
-use super::coordination::knowledge::conflict;
-use super::story::Span;
 use crate::client::ClientFact;
 use crate::explain::Explain;
 use crate::ids::{ClientId, Endpoint, ServerId, SessionId, Zxid};
@@ -12,6 +9,9 @@ use crate::raft::{CampaignFact, ElectionReason, RaftFact};
 use crate::server::ServerFact;
 use crate::sim::{Abandonment, Fact, LinkSettings, Record, World, WorldFact};
 use crate::time::Time;
+use crate::view::List;
+use crate::view::coordination::knowledge::conflict;
+use crate::view::story::Span;
 use crate::zab::{SyncPlan, ZabFact};
 use crate::zookeeper::{ErrorCode, Version};
 
@@ -135,7 +135,7 @@ impl Circumstance {
     }
 
     /// The reason that it gives for a record.
-    pub(super) fn why(&self, record: &Record) -> Option<String> {
+    pub(crate) fn why(&self, record: &Record) -> Option<String> {
         let who = List(record.who.as_slice());
         Some(match self {
             Self::Abandoned(Abandonment::Crashed(server)) => {
@@ -183,7 +183,7 @@ impl Circumstance {
 }
 
 /// How a link differs from the usual ones: `it is now slow: a message takes 200 ms`.
-pub(super) fn link_words(link: &LinkSettings, usual: &LinkSettings) -> String {
+pub(crate) fn link_words(link: &LinkSettings, usual: &LinkSettings) -> String {
     let mut clauses = Vec::new();
     if link.latency != usual.latency {
         let (least, most) = link.latency;

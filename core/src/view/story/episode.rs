@@ -1,7 +1,5 @@
 //! A row of the story that stands for a whole request, act or incident.
 
-use super::{BarView, Judgement, LineView, News, OperationView, RequestId, RowView, Subject};
-use super::{Effect, Ending, recipe_words};
 use crate::client::ClientFact;
 use crate::client::recipes::Call;
 use crate::explain::Explain;
@@ -9,6 +7,8 @@ use crate::gist::FactKind;
 use crate::ids::{ClientId, Endpoint};
 use crate::sim::Fact;
 use crate::time::Time;
+use crate::view::{BarView, Judgement, LineView, News, OperationView, RequestId, RowView, Subject};
+use crate::view::{Effect, Ending, recipe_words};
 use crate::zookeeper::{ErrorCode, Request};
 
 /// A request, an act or an incident.

@@ -1,11 +1,18 @@
 //! The one place that chooses the words of a fact.
 
-use super::plain::Memory;
+pub(crate) mod acts;
+pub(crate) mod circumstance;
+pub(crate) mod plain;
+mod reasons;
+pub(crate) mod recipes;
+pub(crate) mod writes;
+
+use self::plain::Memory;
 use crate::raft::RaftFact;
 use crate::server::ServerFact;
 use crate::sim::{Fact, Record, World, rules};
 use crate::view::circumstance::{Circumstance, link_words};
-use crate::view::{LineView, line_of, reasons};
+use crate::view::{LineView, line_of};
 use crate::zab::{Pair, ZabFact};
 
 /// A line, and the fact's exact form if the line has plain words instead.

@@ -1,14 +1,14 @@
 //! The reasons of facts that depend on the run's rules, settings or liars, which a fact does not know.
 
-use super::List;
 use crate::ids::{Endpoint, ServerId};
 use crate::raft::{MembershipFact, RaftFact, ReadFact};
 use crate::sim::{Fact, Record, World};
+use crate::view::List;
 use crate::zab::ZabFact;
 use crate::{contract, file_server};
 
 /// What the server has decided by in this run, if that is not the fact's own reason.
-pub(super) fn reason(world: &World, record: &Record) -> Option<String> {
+pub(crate) fn reason(world: &World, record: &Record) -> Option<String> {
     let fact = &record.fact;
     let settings = world.settings();
     let (raft, zab) = (&settings.rules, &settings.zab_rules);

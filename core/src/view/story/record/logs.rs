@@ -11,7 +11,7 @@ use crate::zab::{SyncMode, SyncPlan, ZabFact};
 
 /// The end of a Zab follower's log that its leader's log lacks. It is empty if `kept` is `last`.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Stray {
+pub(crate) struct Stray {
     server: ServerId,
     kept: u64,
     last: u64,
@@ -32,7 +32,7 @@ impl Stray {
 }
 
 impl Outcomes {
-    pub(super) fn note_rejection(&mut self, scene: &Scene<'_>, record: &Record) {
+    pub(crate) fn note_rejection(&mut self, scene: &Scene<'_>, record: &Record) {
         if let Fact::Raft(RaftFact::AppendRejected { refusal, .. }) = record.fact
             && !matches!(refusal, AppendRefusal::StaleTerm { .. })
             && !scene.world.settings().raft.algorithm.fast_backtracking
@@ -42,7 +42,7 @@ impl Outcomes {
     }
 
     /// `dropped` are the uncommitted direct writes that have just left a server's log.
-    pub(super) fn log_outcome(
+    pub(crate) fn log_outcome(
         &mut self,
         scene: &Scene<'_>,
         record: &Record,

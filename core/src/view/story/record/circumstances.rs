@@ -12,7 +12,7 @@ use crate::view::news::Detail;
 use crate::zookeeper::{ErrorCode, Request};
 
 impl Outcomes {
-    pub(super) fn note_circumstance(&mut self, scene: &Scene<'_>, record: &Record) {
+    pub(crate) fn note_circumstance(&mut self, scene: &Scene<'_>, record: &Record) {
         let shown = Circumstance::in_world(scene.world, record);
         let found = match (shown, &record.fact, record.who) {
             (Some(Circumstance::Session(session)), ..) => Some(Circumstance::Session(

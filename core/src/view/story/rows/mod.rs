@@ -1,0 +1,3 @@
+//! Which facts share a row.
+
+pub(super) mod alike;
