@@ -76,7 +76,7 @@ fn a_crash_right_after_a_request_leaves_the_entry_in_one_log_until_it_is_overwri
             assert_told(&player, &format!("without it. Only S{old} has it."));
             act(&mut player, "restart all; wait 2s");
             assert!(holders(&player, "x = 1").is_empty(), "{protocol} {delay}");
-            assert_told(&player, "It is lost: a later leader went on without it");
+            assert_told(&player, "It is lost, because it never reached a majority");
             assert_eq!(path(&player, 1).ending.unwrap().effect, Effect::Discarded);
         }
     }
@@ -132,8 +132,8 @@ fn requests_without_a_majority_wait_in_two_logs_and_are_committed_when_a_server_
         "They are not committed so far. S1 and S2 have them.",
     );
     act(&mut player, "restart S3; until znode /x = 3 on S3");
-    assert_told(&player, "They were committed as entries 2 to 4.");
-    assert_told(&player, "S3 catches up with S1.");
+    assert_told(&player, "They are committed as entries 2 to 4: 3 of 5");
+    assert_told(&player, "S3 has caught up. S1 sent it the missing");
 }
 
 #[test]
@@ -226,7 +226,7 @@ fn without_the_split_a_request_goes_to_the_first_leader() {
     assert_eq!(player.undo(1).unwrap(), [""; 0]);
     assert_told(
         &player,
-        "You asked S1 for x = 1 and y = 5. They were committed",
+        "You asked S1 for x = 1 and y = 5. They are committed",
     );
 }
 
@@ -236,7 +236,7 @@ fn a_follower_catches_up_after_its_entry_was_dropped() {
         "raft",
         "request S1; until message AppendEntries S1 -> S2; drop AppendEntries S1 -> S2; wait 300ms",
     );
-    assert_told(&player, "S2 catches up with S1.");
+    assert_told(&player, "S2 has caught up. S1 sent it the missing entry 2.");
 }
 
 #[test]
@@ -306,7 +306,10 @@ fn the_path_of_a_request_has_two_rounds_and_ends_with_its_fate() {
         ]
     );
     assert_eq!(path.steps[0].hops.len(), 4);
-    assert_eq!(path.conclusion().unwrap(), "It was committed as entry 2.");
+    assert_eq!(
+        path.conclusion().unwrap(),
+        "It is committed as entry 2: 3 of 5 servers had confirmed it."
+    );
 }
 
 #[test]
@@ -368,7 +371,7 @@ fn a_request_is_told_by_the_key_and_value_that_it_names() {
         let mut player = after(protocol, "request leader y=5");
         assert!(state_line(player.world()).contains("has appended y = 5 as"));
         act(&mut player, "request leader; request leader y = 5; wait 1s");
-        assert_told(&player, "for y = 5, x = 2 and y = 5. They were committed");
+        assert_told(&player, "for y = 5, x = 2 and y = 5. They are committed");
         assert_eq!(holders(&player, "y = 5").len(), 5, "{protocol}");
         assert!(path(&player, 3).about.znode.unwrap().ends_with('y'));
         // The same value again is another write, with its own fate.

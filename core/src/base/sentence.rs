@@ -391,6 +391,15 @@ pub(crate) fn listed(items: &[impl ToString]) -> String {
     }
 }
 
+/// `entry 2`, `entries 2 and 3`, or `entries 2 to 5`.
+pub(crate) fn entries(first: u64, last: u64) -> String {
+    match last.saturating_sub(first) {
+        0 => format!("entry {first}"),
+        1 => format!("entries {first} and {last}"),
+        _ => format!("entries {first} to {last}"),
+    }
+}
+
 /// Words that become a sentence.
 #[derive(Default)]
 pub(crate) struct Words(pub(crate) Vec<Part>);

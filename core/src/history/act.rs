@@ -22,12 +22,12 @@ pub(super) struct Origin {
 impl Branch {
     /// The places of the commands that are one act with the command at `place`.
     pub(super) fn act_at(&self, place: usize) -> Range<usize> {
-        let first = self.deeds[..=place]
+        let first = self.executions[..=place]
             .iter()
-            .rposition(|deed| !deed.continues);
-        let later = self.deeds[place + 1..]
+            .rposition(|execution| !execution.continues);
+        let later = self.executions[place + 1..]
             .iter()
-            .take_while(|deed| deed.continues);
+            .take_while(|execution| execution.continues);
         first.unwrap_or(0)..place + 1 + later.count()
     }
 
@@ -36,7 +36,7 @@ impl Branch {
     pub(super) fn meant(&self, place: usize) -> Option<Command> {
         let mut command = self.asked(place)?.clone();
         if let Command::DirectWrite { server } | Command::NamedWrite { server, .. } = &mut command
-            && self.deeds[place].leader.map(ServerRef::Id) == Some(*server)
+            && self.executions[place].leader.map(ServerRef::Id) == Some(*server)
         {
             *server = ServerRef::Leader;
         }
@@ -44,14 +44,14 @@ impl Branch {
     }
 
     pub(super) fn origin(&self, place: usize) -> Origin {
-        let (act, deed) = (self.act_at(place), self.deeds[place]);
+        let (act, execution) = (self.act_at(place), self.executions[place]);
         let mut commands = act.clone().filter_map(|place| self.asked(place).cloned());
         let is_anchored = act.len() > 1
             && commands.any(|mut command| command.servers_mut().contains(&&mut ServerRef::Leader));
         Origin {
             founders: self.recording.header.servers,
-            servers: deed.servers,
-            leader: deed.leader,
+            servers: execution.servers,
+            leader: execution.leader,
             is_anchored,
         }
     }

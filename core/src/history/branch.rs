@@ -15,15 +15,13 @@ use crate::check::Violation;
 use crate::digest::Digest;
 use crate::explain::Explain;
 use crate::gist::FactKind;
-use crate::ids::{ClientId, EventId, ServerId};
+use crate::ids::EventId;
 use crate::script::{ClientAction, Command, Header, Located, Refused, Step, warning};
 use crate::sim::ground::leader_of;
 use crate::sim::{Record, World};
 use crate::time::Time;
 use crate::view::digest_of;
-use crate::view::story::record::journal::Journal;
-use crate::view::story::record::moments::Moments;
-use crate::view::story::record::{Outcomes, Scene};
+use crate::view::story::record::{Execution, Journal, Moments, Outcomes, Scene};
 
 /// A branch, for a list of them.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
@@ -55,32 +53,6 @@ pub(super) enum Moved {
     Ended,
 }
 
-/// Where a command lies in its run, and who gave it.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Deed {
-    /// The number of moves before it.
-    pub(super) moves: u64,
-    /// The last event before it, and its own last event.
-    before: EventId,
-    pub(super) last: EventId,
-    pub(super) is_readers: bool,
-    /// Whether it is one act with the command before it.
-    pub(super) continues: bool,
-    /// The leader and the number of servers before it.
-    pub(super) leader: Option<ServerId>,
-    pub(super) servers: u16,
-    /// The client and the number of the operation that it has asked for.
-    pub(super) operation: Option<(ClientId, u64)>,
-    /// Whether that client was paused, so that the operation begins later.
-    pub(super) is_delayed: bool,
-}
-
-impl Deed {
-    pub(super) fn covers(&self, event: EventId) -> bool {
-        self.before < event && event <= self.last
-    }
-}
-
 /// One future of a run. `frontier` is its end; everything up to there is recorded.
 #[derive(Clone, Debug)]
 pub(super) struct Branch {
@@ -90,7 +62,7 @@ pub(super) struct Branch {
     /// Commands by their place in the recording, as they were asked for, where they named the leader.
     pub(super) asked: BTreeMap<usize, Command>,
     /// One for each command of the recording.
-    pub(super) deeds: Vec<Deed>,
+    pub(super) executions: Vec<Execution>,
     /// How many commands of the recording are those of the branch that it left.
     pub(super) inherited: usize,
     /// The last event that had happened when it left.
@@ -119,10 +91,10 @@ impl Branch {
         let mut frontier = Frontier::new(world);
         let records = frontier.cursor.world.take_records();
         let (mut journal, mut moments) = (Journal::default(), Moments::default());
-        for record in &records {
-            moments.hear(record);
+        for record in records {
+            moments.hear(&record);
+            journal.push(record.event, record);
         }
-        journal.extend(records);
         Self {
             name: "main".into(),
             from: None,
@@ -131,7 +103,7 @@ impl Branch {
                 commands: Vec::new(),
             },
             asked: BTreeMap::new(),
-            deeds: Vec::new(),
+            executions: Vec::new(),
             inherited: 0,
             born: EventId::new(0),
             keyframes: Keyframes::new(frontier.clone()),
@@ -172,7 +144,7 @@ impl Branch {
                 .range(..commands)
                 .map(|(place, asked)| (*place, asked.clone()))
                 .collect(),
-            deeds: self.deeds[..commands].to_vec(),
+            executions: self.executions[..commands].to_vec(),
             inherited: commands,
             born: frontier.cursor.world.event(),
             keyframes: self.keyframes.up_to(moves),
@@ -377,7 +349,7 @@ impl Branch {
             }
             _ => None,
         };
-        self.deeds.push(Deed {
+        self.executions.push(Execution {
             operation: client.and_then(|client| Some((client, world.latest_operation(client)?))),
             is_delayed: client.is_some_and(|client| world.is_client_paused(client)),
             moves,
@@ -402,9 +374,9 @@ impl Branch {
 
     /// Notes whether the reader gave the last command, and whether it is one act with the command before it.
     pub(super) fn attribute_last(&mut self, is_readers: bool, continues: bool) {
-        if let Some(deed) = self.deeds.last_mut() {
-            deed.is_readers = is_readers;
-            deed.continues |= continues;
+        if let Some(execution) = self.executions.last_mut() {
+            execution.is_readers = is_readers;
+            execution.continues |= continues;
         }
     }
 
@@ -426,13 +398,15 @@ impl Branch {
                 records: &records,
                 journal: &self.journal,
                 moments: &self.moments,
-                last_act: self.deeds.last().map(|deed| deed.last),
+                last_act: self.executions.last().map(|execution| execution.last),
             });
             for record in &records {
                 self.tape.note(record);
                 self.keep_for_story(record);
             }
-            self.journal.extend(records);
+            for record in records {
+                self.journal.push(record.event, record);
+            }
         }
         self.keyframes.offer(&self.frontier);
         if !self.goals.is_empty() {

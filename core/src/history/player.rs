@@ -5,19 +5,13 @@ mod causes;
 mod check;
 mod chronicler;
 mod companion;
-mod direct;
 mod direction;
-mod episodes;
 mod follow;
 mod lens;
 mod news;
 mod paths;
 mod quiz;
-mod recap;
-mod reconnections;
 mod replay;
-mod requests;
-mod spent_watches;
 mod tasks;
 mod telling;
 mod tracing;
@@ -42,7 +36,6 @@ use crate::script::{
 };
 use crate::sim::{Record, World};
 use crate::time::{Duration, Time};
-use crate::view::story::words::acts as act_words;
 use crate::view::what_is_so;
 
 pub use archive::{Archive, Restorer};

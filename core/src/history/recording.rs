@@ -1,20 +1,12 @@
 //! What was done to a cluster, and when: enough to make the whole run again.
 
 use crate::digest::Digest;
+pub use crate::script::ast::Timed;
 use crate::script::{Command, Header, Script, Step};
 use crate::time::Time;
 
 /// Raised when a change makes recordings of an earlier release run differently.
 pub const BEHAVIOUR: u32 = 16;
-
-/// A command and its time: it runs after every event at or before it.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Timed {
-    /// The simulated time at which the command runs.
-    pub at: Time,
-    /// The command, with every server named by its number.
-    pub command: Command,
-}
 
 /// A cluster and what was done to it. The times do not decrease.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

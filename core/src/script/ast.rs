@@ -41,6 +41,15 @@ pub struct Located<T> {
     pub value: T,
 }
 
+/// A command and its time: it runs after every event at or before it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Timed {
+    /// The simulated time at which the command runs.
+    pub at: Time,
+    /// The command, with every server named by its number.
+    pub command: Command,
+}
+
 /// The cluster that a script runs on.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Header {

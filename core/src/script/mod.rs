@@ -26,7 +26,7 @@
 
 #[doc(hidden)]
 pub mod amend;
-mod ast;
+pub(crate) mod ast;
 pub mod limits;
 pub mod link;
 mod names;

@@ -13,6 +13,7 @@ use crate::explain::{Explain, Rule, Weight};
 use crate::gist::{FactKind, Gist};
 use crate::ids::{Endpoint, ServerId};
 use crate::raft::Index;
+use crate::sentence::entries;
 use crate::time::Duration;
 
 /// A cause or consequence of the fact that is recorded just before it.
@@ -37,7 +38,7 @@ pub(super) enum Finding {
     /// A sentence about how the script or the reader has arranged the world. It explains no other fact.
     Remark(String),
     /// A remark that tells an act, without its subject.
-    Deed(String),
+    Act(String),
     /// The act that has made a direct write.
     Requested {
         server: ServerId,
@@ -106,16 +107,9 @@ impl Diagnosis {
         }
     }
 
-    /// The leader with which a follower has caught up, and the first and the last entry that it was sent.
-    pub(crate) fn caught_up(&self) -> Option<(ServerId, Index, Index)> {
-        match *self.0 {
-            Finding::CaughtUp {
-                leader,
-                first,
-                through,
-            } => Some((leader, first, through)),
-            _ => None,
-        }
+    /// Whether a follower has got the entries that it lacked.
+    pub(crate) fn is_catch_up(&self) -> bool {
+        matches!(*self.0, Finding::CaughtUp { .. })
     }
 
     /// The packet that has begun to wait for its link, with its cargo and the fault.
@@ -133,13 +127,13 @@ impl Diagnosis {
 
     /// Whether this is about an arrangement of the world, and not about a server or client.
     pub(crate) fn is_remark(&self) -> bool {
-        matches!(*self.0, Finding::Remark(_) | Finding::Deed(_))
+        matches!(*self.0, Finding::Remark(_) | Finding::Act(_))
     }
 
     /// The sentence with `actor` as its subject, if this is about an act.
     pub(crate) fn told_of(&self, actor: &str) -> Option<String> {
         match &*self.0 {
-            Finding::Deed(deed) => Some(format!("{actor} {deed}")),
+            Finding::Act(act) => Some(format!("{actor} {act}")),
             Finding::Requested {
                 server, assignment, ..
             } => Some(format!("{actor} asked {server} for {assignment}")),
@@ -155,8 +149,8 @@ impl World {
     }
 
     /// Like [`Self::remark`], for an act. The words have no subject: `stopped the load`.
-    pub(super) fn remark_deed(&mut self, deed: String) {
-        self.record(None, Finding::Deed(deed).into());
+    pub(super) fn remark_act(&mut self, act: String) {
+        self.record(None, Finding::Act(act).into());
     }
 
     /// The record that explains `record`, if there is something to add.
@@ -205,8 +199,8 @@ impl Explain for Diagnosis {
             }
             Finding::SlowLink { peer, .. } => format!("has timed out on a slow link to {peer}"),
             Finding::Remark(what) => what.clone(),
-            Finding::Deed(_) | Finding::Requested { .. } => self.told_of("you").unwrap_or_default(),
-            Finding::CaughtUp { leader, .. } => format!("catches up with {leader}"),
+            Finding::Act(_) | Finding::Requested { .. } => self.told_of("you").unwrap_or_default(),
+            Finding::CaughtUp { .. } => "has caught up".into(),
             Finding::Stalled { message, cargo, .. } => {
                 let Tag { kind, from, to, .. } = message;
                 format!(
@@ -220,9 +214,9 @@ impl Explain for Diagnosis {
 
     fn why(&self) -> Option<String> {
         Some(match *self.0 {
-            Finding::Remark(_) | Finding::Deed(_) | Finding::Requested { .. } => return None,
-            Finding::CaughtUp { leader, through, .. } => {
-                format!("{leader} has sent the missing entries, up to entry {through}")
+            Finding::Remark(_) | Finding::Act(_) | Finding::Requested { .. } => return None,
+            Finding::CaughtUp { leader, first, through } => {
+                format!("{leader} sent it the missing {}", entries(first.number(), through.number()))
             }
             Finding::Stalled { message, why, .. } => why.reason(message.from, message.to),
             Finding::Unreachable(_) => {
@@ -272,7 +266,7 @@ impl Explain for Diagnosis {
         match &*self.0 {
             Finding::SlowLink { peer, .. } => FactKind::Timeout.gist().peer(*peer),
             Finding::Watches { path, .. } => FactKind::Other.gist().key(Some(path)),
-            Finding::Remark(_) | Finding::Deed(_) => FactKind::Other.gist(),
+            Finding::Remark(_) | Finding::Act(_) => FactKind::Other.gist(),
             Finding::Requested { .. } => FactKind::Act.gist(),
             Finding::Stalled { message, .. } => FactKind::Routine.gist().peer(message.to),
             Finding::CaughtUp { leader: peer, .. } | Finding::Unreachable(peer) => {

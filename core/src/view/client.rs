@@ -138,25 +138,7 @@ pub(super) fn client(world: &World, id: ClientId, node: ClientNode<'_>) -> Clien
 /// The latest operations of a client of any system, without the verdicts.
 pub(crate) fn operations_of(world: &World, id: ClientId) -> Vec<OperationOutline> {
     if let Some(node) = world.client(id) {
-        let outline = |operation: &Operation| {
-            let request = operation.request.as_ref();
-            let result = |reply| {
-                ErrorCode::reported(reply)
-                    .map_or_else(|| Ok(outcome(reply)), |code| Err(code.name().into()))
-            };
-            OperationOutline {
-                number: operation.number,
-                text: request.map_or("close".into(), asked),
-                key: request.and_then(key_of),
-                reads_data: matches!(request, Some(Request::Get { .. })),
-                invoked: operation.invoked,
-                answer: operation
-                    .answer
-                    .as_ref()
-                    .map(|(at, reply)| (*at, result(reply))),
-            }
-        };
-        return node.process().operations().map(outline).collect();
+        return node.process().operations().map(outline_of).collect();
     }
     let Some(running) = world.running(id.into()) else {
         return world.client_operations(id);
@@ -175,9 +157,25 @@ pub(crate) fn operations_of(world: &World, id: ClientId) -> Vec<OperationOutline
         .collect()
 }
 
+pub(crate) fn outline_of(operation: &Operation) -> OperationOutline {
+    let request = operation.request.as_ref();
+    let result = |reply| {
+        ErrorCode::reported(reply)
+            .map_or_else(|| Ok(outcome(reply)), |code| Err(code.name().into()))
+    };
+    OperationOutline {
+        number: operation.number,
+        text: request.map_or("close".into(), asked),
+        key: request.and_then(key_of),
+        reads_data: matches!(request, Some(Request::Get { .. })),
+        invoked: operation.invoked,
+        answer: (operation.answer.as_ref()).map(|(at, reply)| (*at, result(reply))),
+    }
+}
+
 /// The znode that a request names, and whether it asks to change it. A multi names that of its last part, because a
 /// check precedes the write that it guards.
-pub(crate) fn key_of(request: &Request) -> Option<(String, bool)> {
+fn key_of(request: &Request) -> Option<(String, bool)> {
     match request {
         Request::Multi(parts) => key_of(parts.last()?),
         _ => Some((request.path()?.to_string(), request.is_write())),
@@ -229,7 +227,7 @@ fn recipe(running: &Running, standing: &RecipeStanding) -> RecipeView {
     }
 }
 
-pub(crate) fn operation_view(operation: &Operation, killed: bool) -> OperationView {
+fn operation_view(operation: &Operation, killed: bool) -> OperationView {
     let unanswered = || {
         if killed {
             VerdictView::unknown()

@@ -95,7 +95,7 @@ fn tone(fact: &Fact) -> Tone {
         },
         Fact::Diagnosis(it) if it.is_remark() || it.stalled().is_some() => Tone::Quiet,
         Fact::Diagnosis(it) if it.slow_peer().is_some() => Tone::Fault,
-        Fact::Diagnosis(finding) if finding.caught_up().is_some() => Tone::Append,
+        Fact::Diagnosis(finding) if finding.is_catch_up() => Tone::Append,
         Fact::Server(ServerFact::Deviated(_)) => Tone::Fault,
         Fact::Server(_)
         | Fact::Diagnosis(_)
@@ -184,7 +184,7 @@ fn other_of(fact: &ZabFact) -> Option<ServerId> {
     }
 }
 
-fn about(record: &Record) -> About {
+pub(crate) fn about(record: &Record) -> About {
     let mut about = About {
         endpoints: record.who.into_iter().collect(),
         ..About::default()

@@ -25,7 +25,7 @@ mod glossary;
 pub mod inside;
 mod kinds;
 mod labels;
-mod lines;
+pub(crate) mod lines;
 pub(crate) mod load;
 #[doc(hidden)]
 pub mod logs;
@@ -72,7 +72,7 @@ pub use crate::sim::ground::leader_of;
 pub use actual::what_is_so;
 pub use build::Scope;
 pub use client::{ClientView, OperationView, RecipeView, VerdictView};
-pub(crate) use client::{key_of, operation_view, operations_of};
+pub(crate) use client::{operations_of, outline_of};
 pub use coordination::{
     BeliefView, CardView, ClientWatchView, CoordinationView, EventView, NodeView, SessionStatus,
     WatchStatus, coordination_of, coordination_with,
@@ -109,12 +109,9 @@ pub use state::{claim, session_status, standing};
 pub use state::{clients_first, has_left, state_of};
 pub(crate) use state::{hitch, may_have_answer};
 pub use storage::{CompartmentView, MachineView, RecordView, StorageView, storage_of};
-pub use story::episode::{Episode, Outcome};
-pub(crate) use story::record::news;
-pub(crate) use story::words::{circumstance, recipes as recipe_words, writes as direct};
-pub(crate) use story::{Folded, List, effect_words, fold_story, is_heard, is_told, plain_line};
-pub(crate) use story::{Memory, partition_words, word};
-pub use story::{RowView, sentence, story_of};
+use story::record::news;
+pub(crate) use story::words::{List, plain_line};
+pub use story::{Episode, Outcome, RowView, sentence, story_of};
 pub use suggest::{Suggestion, suggestions_of};
 pub use system::SystemView;
 pub use tree::tree_of;
@@ -125,8 +122,8 @@ pub use znode::{Difference, SessionView, ToldView, WatchView, ZnodeView};
 pub use {
     coordination::{remarks, trail},
     kinds::{ClientStatus, EntryKind, RecipeStatus},
-    news::{News, NewsKind},
     progress::{Progress, progress_of},
+    story::{News, NewsKind},
     suggest::{abbreviate, complete_suggestions, tried_suggestions},
     tree::is_behind,
 };

@@ -1,12 +1,13 @@
 //! The record of outcomes: each lesson has its row, the news is true, and a settled row keeps its words.
 
+mod headlines;
 mod random;
 mod stability;
 mod truth;
 mod variants;
 
 use quorumscope_core::history::Player;
-use quorumscope_core::view::{Episode, NewsKind, Scope, logs};
+use quorumscope_core::view::{Episode, NewsKind, Outcome, Scope, logs};
 
 use crate::play::{play, run};
 
@@ -71,7 +72,13 @@ fn the_followers_of_figure_7_that_only_lack_entries_are_repaired() {
             "S3 has caught up: S1 sent it the missing entries 5 to 11.",
         ],
     );
-    assert_eq!(story(&player).matches("has caught up").count(), 2);
+    // For the other followers, the deletion is the news.
+    let rows = episodes(&player);
+    let news = rows.iter().filter_map(Episode::news);
+    assert_eq!(
+        news.filter(|news| news.kind == NewsKind::Repaired).count(),
+        2
+    );
 }
 
 #[test]
@@ -124,7 +131,7 @@ fn after_a_restart_or_a_heal_the_newest_news_is_the_loss() {
             let newest = rows
                 .iter()
                 .filter_map(Episode::news)
-                .max_by_key(|news| news.time)
+                .max_by_key(|news| (news.time, news.kind == NewsKind::Lost))
                 .unwrap();
             assert!(is_marked && newest.kind == NewsKind::Lost && newest.time > repaired);
             assert_eq!(
@@ -195,6 +202,69 @@ fn a_client_that_opens_again_leaves_its_old_rows_alone() {
     let before = story(&player);
     run(&mut player, "client A open S1; wait 1s");
     assert_told_once(&player, &[&before, "S1 ends A's session", "A creates /app"]);
+}
+
+#[test]
+fn the_row_of_a_lost_write_keeps_the_reason_of_its_headline() {
+    let (player, _) =
+        play("seed 5; wait 1s; request leader; crash leader; wait 1s; restart all; wait 1s");
+    let reason = "lost, because it never reached a majority and S4 became leader without it.";
+    assert_told_once(
+        &player,
+        &[&format!("It is {reason}"), &format!("x = 1 is {reason}")],
+    );
+}
+
+#[test]
+fn a_client_of_a_service_that_starts_again_leaves_its_old_requests_alone() {
+    for (protocol, write, read) in [
+        ("etcd", "put k v", "get k"),
+        ("chubby", "write /a v", "read /a"),
+    ] {
+        let mut player = Player::open(&format!("protocol {protocol}")).unwrap();
+        run(
+            &mut player,
+            &format!(
+                "until leader; client A {write}; until client A idle; client A {read}; until client A idle; isolate A; client A {write}; wait 10ms; client A kill"
+            ),
+        );
+        let requests = |player: &Player| {
+            let mut rows = episodes(player);
+            rows.retain(|row| row.request().is_some());
+            rows
+        };
+        let before = requests(&player);
+        let outcomes: Vec<_> = before.iter().filter_map(|row| row.outcome).collect();
+        assert_eq!(
+            outcomes,
+            [Outcome::Answered, Outcome::Answered, Outcome::Unknown]
+        );
+        run(
+            &mut player,
+            &format!("heal all; client A open S1; client A {read}; wait 1s"),
+        );
+        assert_eq!(requests(&player)[..3], before, "{protocol}");
+    }
+}
+
+#[test]
+fn a_stale_read_of_etcd_stays_marked_however_many_requests_follow() {
+    let mut player = Player::open("protocol etcd\nservers 3").unwrap();
+    run(
+        &mut player,
+        "timeout S1; until S1 leader; client A open S1; client B open S3; client A put k old; wait 300ms; cut S1 S3; \
+         client A put k new; until client A idle; wait 1ms; client B get k --consistency=s; until client B idle; heal all",
+    );
+    let stale = |player: &Player| {
+        let mut rows = episodes(player).into_iter();
+        rows.find(|row| row.outcome == Some(Outcome::Stale))
+    };
+    let before = stale(&player).unwrap();
+    run(
+        &mut player,
+        &["client A get k; until client A idle"; 20].join("; "),
+    );
+    assert_eq!(stale(&player), Some(before));
 }
 
 #[test]

@@ -115,11 +115,19 @@ impl Film {
                         || before[named[1]].has(label) && holders(now, label) == 0)
             }),
             NewsKind::Deleted => {
-                let (old, new) = (&before[named[0]], &now[named[0]]);
-                !new.log.starts_with(&old.log)
-                    && labels(&text)
+                let deletes = |id: usize, place: usize| {
+                    let (old, new) = (&self.0[place - 1].1[id], &self.0[place].1[id]);
+                    !new.log.starts_with(&old.log)
+                        && labels(&text)
+                            .iter()
+                            .all(|label| old.has(label) && !new.has(label))
+                };
+                // Servers that share a row have all deleted by now, and one of them does so now.
+                let ids = after(text.split(':').next().unwrap(), "S");
+                ids.iter().any(|id| deletes(id - 1, place))
+                    && ids
                         .iter()
-                        .all(|label| old.has(label) && !new.has(label))
+                        .all(|id| (1..=place).any(|then| deletes(id - 1, then)))
             }
             NewsKind::Repaired => {
                 let (old, new) = (&before[named[0]].log, &now[named[0]].log);

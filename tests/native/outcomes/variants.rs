@@ -32,7 +32,7 @@ fn a_follower_that_keeps_a_wrong_entry_has_not_caught_up() {
     );
     let story = story(&player);
     assert!(story.contains("S1 accepts an AppendEntries"), "{story}");
-    assert!(!story.contains("catches up"), "{story}");
+    assert!(!story.contains("caught up"), "{story}");
 }
 
 #[test]
@@ -49,7 +49,7 @@ fn a_write_that_a_wrong_election_can_still_commit_is_not_lost() {
             "{start}; isolate S2; crash S2; wait 20ms; heal all; until S1 follower; timeout S1; until S1 leader; \
              expect violated leader_completeness; request S1; until S1 committed 3"
         ));
-        assert_told_once(&player, &["were committed as entries 1 and 2"]);
+        assert_told_once(&player, &["They are committed as entries 1 and 2"]);
     }
 }
 

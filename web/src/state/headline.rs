@@ -80,8 +80,8 @@ pub(crate) fn lead(
         let step = following
             .step
             .and_then(|step| Some((step + 1, path.steps.get(step)?)));
-        let step = step.map(|(number, step)| plain(format!("Step {number}: {}", step.text)));
-        let last = || path.steps.last().map(|step| plain(step.text.clone()));
+        let step = step.map(|(number, step)| format!("Step {number}: {}", step.text));
+        let last = || path.steps.last().map(|step| step.text.clone());
         let first = followed
             .map(|episode| told(episode, Some(path)))
             .or_else(last);
@@ -95,11 +95,11 @@ pub(crate) fn lead(
                 if let Some(present) = state.first_mut() {
                     present.parts.insert(0, Part::Text("Now: ".into()));
                 }
-                plain(format!("{tense}: {first}"))
+                format!("{tense}: {first}")
             }
             None => first,
         });
-        state.splice(..0, first.into_iter().chain(step));
+        state.splice(..0, first.into_iter().chain(step).map(plain));
     } else if let Some(place) = unsent_request(state, episodes, view) {
         state[..=place].rotate_right(1);
     } else if let Some(target) = selected {
@@ -172,7 +172,7 @@ fn after_act(
         promote(state, about, Urgency::Deciding);
     } else if let Some(answer) = answer.filter(|episode| episode.outcome != Some(Outcome::Pending))
     {
-        state.insert(0, told(answer, path));
+        state.insert(0, plain(told(answer, path)));
         return Head::Outcome;
     } else if !promote(state, about, Urgency::Notable) {
         // A request has its row at the time of its call, so its commit is newer than every row.
@@ -182,7 +182,10 @@ fn after_act(
         let step = newer.max_by_key(|step| step.time);
         // The state line has told a later commit, and the headline does not go back behind it.
         let row = || (!player.has_committed_since(time)).then(|| told(latest, None));
-        state.splice(..0, step.map(|step| plain(step.text.clone())).or_else(row));
+        state.splice(
+            ..0,
+            step.map(|step| step.text.clone()).or_else(row).map(plain),
+        );
     }
     Head::Routine
 }
@@ -217,11 +220,16 @@ fn promote(state: &mut [Sentence], about: &About, least: Urgency) -> bool {
 }
 
 /// A row of the story with its warning, and with the watch that it has fired.
-fn told(episode: &Episode, path: Option<&PathView>) -> Sentence {
-    let mut text = sentence(&episode.row.line.text);
+fn told(episode: &Episode, path: Option<&PathView>) -> String {
+    let line = &episode.row.line;
     let mut steps = path.into_iter().flat_map(|path| &path.steps);
-    let notification =
-        steps.find(|step| matches!(step.kind, StepKind::Notification(_)) && step.text != text);
+    // The row may tell that watch event itself.
+    let notification = steps.find(|step| match step.kind {
+        StepKind::Notification(client) => {
+            episode.request().is_some() || line.who != Some(client.into())
+        }
+        _ => false,
+    });
     let warning = match episode.outcome {
         Some(Outcome::Stale) if episode.row.exact.is_none() => Some("This answer is stale."),
         Some(Outcome::Violation) => Some("This answer is wrong."),
@@ -231,10 +239,11 @@ fn told(episode: &Episode, path: Option<&PathView>) -> Sentence {
             .or(episode.is_write.then_some("The outcome is in doubt.")),
         _ => None,
     };
-    if let Some(more) = warning.or(notification.map(|step| step.text.as_str())) {
-        text.extend([" ", more]);
+    let text = sentence(&line.text);
+    match warning.or(notification.map(|step| step.text.as_str())) {
+        Some(more) => format!("{text} {more}"),
+        None => text,
     }
-    plain(text)
 }
 
 fn plain(text: String) -> Sentence {
@@ -248,6 +257,23 @@ fn plain(text: String) -> Sentence {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_fate_of_a_write_leads_before_the_deletion_and_the_victory_of_its_instant() {
+        for protocol in ["raft", "zab"] {
+            let mut player = Player::open(&format!("protocol {protocol}\nseed 5")).unwrap();
+            let lines = "wait 1s; request leader; crash leader; wait 1s; restart all; wait 1s";
+            for line in lines.split("; ") {
+                player.run(line).unwrap();
+                let view = player.view(&quorumscope_core::view::Scope::default());
+                let episodes = player.episodes(&view, 100);
+                if line == "wait 1s" && player.commands_done() > 0 {
+                    let news = latest_news(&episodes, &player).unwrap();
+                    assert_eq!(news.kind, NewsKind::Lost, "{protocol}: {news}");
+                }
+            }
+        }
+    }
 
     #[test]
     fn an_outcome_from_before_a_question_does_not_outlast_the_answer() {

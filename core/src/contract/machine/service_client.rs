@@ -85,6 +85,7 @@ pub(crate) trait ClientProcess {
     fn step(&mut self, now: Time, random: Bits, event: ClientEvent) -> Vec<ClientOutput>;
     fn outline(&self) -> ClientOutline;
     fn operations(&self) -> Vec<OperationOutline>;
+    fn answered(&self, number: u64) -> Option<(OperationOutline, Option<u64>)>;
 
     /// The number of its latest operation.
     fn issued(&self) -> u64;

@@ -98,16 +98,16 @@ fn archived(branch: &Branch) -> ArchivedBranch {
     let word = |place, done| branch.asked(place).unwrap_or(done);
     let (now, digest) = (end.world.now(), digest_of(&end.world));
     let script = branch.recording.script_with(now, digest, Vec::new(), word);
-    let deeds = branch.deeds.iter().enumerate();
+    let executions = branch.executions.iter().enumerate();
     ArchivedBranch {
         name: branch.name.clone(),
         script: script.to_string(),
-        continuations: deeds
+        continuations: executions
             .clone()
-            .filter_map(|(place, deed)| deed.continues.then_some(place))
+            .filter_map(|(place, execution)| execution.continues.then_some(place))
             .collect(),
-        acts: deeds
-            .filter_map(|(place, deed)| deed.is_readers.then_some(place))
+        acts: executions
+            .filter_map(|(place, execution)| execution.is_readers.then_some(place))
             .collect(),
         from: branch.from.map(|(parent, at)| (parent, at.as_micros())),
         inherited: branch.inherited,

@@ -23,14 +23,11 @@ impl Player {
             .rev()
             .filter(|moment| causes[*moment])
             .map(|moment| replay.trace.moments[moment].event);
+        let run = self.as_run();
         events
-            .flat_map(|event| self.records_of(event))
+            .flat_map(|event| run.records_of(event))
             .take(MAX_CAUSES)
-            .map(|record| {
-                let mut line = self.line(record);
-                self.name_actor(record, false, &mut line);
-                line
-            })
+            .map(|record| run.naming_the_script().line(record))
             .collect()
     }
 }
@@ -48,7 +45,9 @@ mod tests {
         let latest = player.causes(player.world().event());
         let elected = latest.iter().find(|it| it.text.contains("becomes leader"));
         let causes = player.causes(elected.unwrap().event);
-        let records = causes.iter().flat_map(|it| player.records_of(it.event));
+        let records = causes
+            .iter()
+            .flat_map(|it| player.as_run().records_of(it.event));
         let votes =
             records.filter(|it| matches!(it.fact, Fact::Raft(RaftFact::VoteGranted { .. })));
         let voters: std::collections::BTreeSet<_> = votes.map(|it| it.who).collect();

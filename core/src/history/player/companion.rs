@@ -49,7 +49,7 @@ impl Companion {
     /// Goes as far past its start as `first` is past `met`. It follows one branch: for another, begin with a fresh copy.
     pub fn follow(&mut self, first: &Player, met: Time) {
         for (place, timed) in first.commands().iter().enumerate().skip(self.known) {
-            if first.branch().deeds[place].is_readers {
+            if first.branch().executions[place].is_readers {
                 self.go_to(timed.at, met);
                 // A command that means nothing under this protocol leaves the run as it is.
                 let _ = self

@@ -7,6 +7,7 @@ use crate::ids::{ClientId, EventId, ServerId};
 use crate::time::{Duration, Time};
 use crate::view::causes::{Entry, Trace};
 use crate::view::path::{Origin, position_at};
+use crate::view::story::words::Wording;
 use crate::view::{Effect, Ending, EntryId, PathView, RequestId, Subject, operations_of};
 
 /// How many events before a subject its origin is searched for: first nearby, and then as far as a trace allows.
@@ -197,12 +198,24 @@ impl Follower {
             (Origin::Request(id), _) => {
                 PathView::of_request(trace, world, trace.request(*id)?, is_cut)
             }
-            (Origin::Entries(ids), _) => PathView::of_entries(trace, world, entries(trace, ids)),
-            (Origin::Act, Some(moment)) => PathView::of_act(trace, world, moment, &|record| {
-                let mut line = player.plain_line(world, record);
-                player.name_actor(record, true, &mut line);
-                line
-            }),
+            (Origin::Entries(ids), _) => PathView::of_entries(
+                trace,
+                world,
+                entries(trace, ids),
+                &player.branch().outcomes.writes,
+            ),
+            (Origin::Act, Some(moment)) => {
+                let wording = player.as_run().naming_the_script().plain_if(true);
+                PathView::of_act(
+                    trace,
+                    world,
+                    moment,
+                    Wording {
+                        world: Some(world),
+                        ..wording
+                    },
+                )
+            }
             (Origin::Chain, Some(moment)) => PathView::of_moment(trace, world, moment),
             (_, None) => PathView::default(),
         };

@@ -9,31 +9,46 @@ use crate::script::{Command, Header};
 use crate::server::{CloseReason, ServerFact};
 use crate::sim::{Fact, Record, World};
 use crate::time::Time;
-use crate::view::circumstance::Circumstance;
+use crate::view::story::{Run, words::acts};
 use crate::view::{
-    Folded, HistoryView, InvariantView, LineView, Memory, RowView, Scope, UndecidedView,
-    VerdictView, View, ViolationView, WholeView, digest_of, fold_story, is_heard, state_of,
-    suggestions_of, word,
+    Episode, HistoryView, InvariantView, LineView, RowView, Scope, UndecidedView, VerdictView,
+    View, ViolationView, WholeView, digest_of, state_of, suggestions_of,
 };
 
 use super::super::recording::{BEHAVIOUR, Timed};
 use super::super::release::{self, Replay};
 
 impl Player {
-    pub(super) fn records_of(&self, event: EventId) -> impl Iterator<Item = &Record> {
-        let replayed = self
-            .world()
-            .records()
-            .iter()
-            .filter(move |record| record.event == event);
-        let mut known = self.branch().journal.of(event).chain(replayed).peekable();
-        let is_forgotten = known.peek().is_none();
-        known.chain(
-            self.branch()
-                .moments
-                .of(event)
-                .filter(move |_| is_forgotten),
-        )
+    /// What the story reads of this instant.
+    pub(crate) fn as_run(&self) -> Run<'_> {
+        let branch = self.branch();
+        Run {
+            world: self.world(),
+            history: branch.frontier.monitor.history(),
+            journal: &branch.journal,
+            moments: &branch.moments,
+            outcomes: &branch.outcomes,
+            commands: &self.commands()[..self.commands_done()],
+            executions: &branch.executions,
+            follows: self.follows,
+            undoes_script: self.undoes_script,
+        }
+    }
+
+    /// The latest `rows` requests, acts and incidents up to now, oldest first. `view` is the view of this instant.
+    pub fn episodes(&self, view: &View, rows: usize) -> Vec<Episode> {
+        self.as_run().episodes(view, rows)
+    }
+
+    /// Rows of [`Self::story`] as episodes: a script's acts are told as the script's, and the reader's can be undone.
+    pub fn episodes_of(&self, rows: Vec<RowView>) -> Vec<Episode> {
+        self.as_run().episodes_of(rows)
+    }
+
+    /// The latest acts up to now: `S1 gets a request. Then S1 crashes.`
+    #[doc(hidden)]
+    pub fn recap(&self) -> Option<String> {
+        acts::recap(self.as_run().commands)
     }
 
     /// The time up to which the story lacks key moments, because the branch has had more than
@@ -183,96 +198,22 @@ impl Player {
 
     /// The narration up to now, newest first, at most `limit` lines.
     pub fn lines(&self, limit: usize) -> Vec<LineView> {
-        let event = self.world().event();
-        let replayed = self.world().records();
-        if replayed.is_empty() {
-            return self
-                .branch()
-                .journal
-                .until(event)
-                .take(limit)
-                .map(|record| self.line(record))
-                .collect();
-        }
-        replayed
-            .iter()
-            .rev()
-            .take(limit)
-            .map(|record| self.line(record))
-            .collect()
+        let run = self.as_run();
+        let records = run.newest_records().take(limit);
+        records.map(|record| run.wording().line(record)).collect()
     }
 
     /// The story up to now, folded, in the order in which it happened: the latest `rows` rows of what
     /// weighs at least so much.
     pub fn story(&self, least: Weight, rows: usize) -> Vec<RowView> {
-        /// A row stands for so many facts at most as a rule.
-        const FACTS: usize = 8;
-        let event = self.world().event();
-        let replayed = self.world().records();
-        let told: Vec<&Record> = if least == Weight::Turn {
-            let told = self.branch().moments.until(event);
-            told.filter(|record| is_heard(record, least))
-                .take(rows * FACTS)
-                .collect()
-        } else if replayed.is_empty() {
-            let told = self.branch().journal.until(event);
-            told.filter(|record| is_heard(record, least))
-                .take(rows * FACTS)
-                .collect()
-        } else {
-            replayed.iter().rev().take(rows * FACTS).collect()
-        };
-        self.fold(&mut told.into_iter().rev(), least, rows)
-            .into_iter()
-            .map(|folded| folded.row)
-            .collect()
-    }
-
-    /// The story of some records of this branch.
-    pub(super) fn fold<'a>(
-        &self,
-        records: &mut dyn Iterator<Item = &'a Record>,
-        least: Weight,
-        rows: usize,
-    ) -> Vec<Folded<'a>> {
-        fold_story(
-            records,
-            least,
-            rows,
-            Some(self.world()),
-            &|record, memory| {
-                word(
-                    record,
-                    Some(self.world()),
-                    self.circumstance(record),
-                    memory,
-                )
-            },
-        )
-    }
-
-    pub(super) fn circumstance(&self, record: &Record) -> Option<&Circumstance> {
-        self.branch().outcomes.circumstance(record)
-    }
-
-    /// A record in the words of a step.
-    pub(super) fn line(&self, record: &Record) -> LineView {
-        word(record, Some(self.world()), self.circumstance(record), None).0
-    }
-
-    /// A record of a replay in the words of a key moment. The replay's `world` may have gone beyond the branch's end.
-    pub(super) fn plain_line(&self, world: &World, record: &Record) -> LineView {
-        match self.circumstance(record) {
-            None => crate::view::plain_line(world, record),
-            noted => word(record, Some(world), noted, Some(&Memory::default())).0,
-        }
+        self.as_run().story(least, rows)
     }
 
     /// What was told of one event.
     pub fn lines_of(&self, event: EventId) -> Vec<LineView> {
-        self.records_of(event)
-            .map(|record| self.line(record))
-            .collect()
+        let run = self.as_run();
+        let records = run.records_of(event);
+        records.map(|record| run.wording().line(record)).collect()
     }
 
     /// The branch as a script that can be opened again, and ends in the same state.

@@ -91,8 +91,11 @@ impl Player {
     #[doc(hidden)]
     pub fn join_commands(&mut self, first: usize) {
         let done = self.commands_done();
-        for deed in self.branch_mut().deeds[..done].iter_mut().skip(first + 1) {
-            deed.continues |= deed.is_readers;
+        for execution in self.branch_mut().executions[..done]
+            .iter_mut()
+            .skip(first + 1)
+        {
+            execution.continues |= execution.is_readers;
         }
     }
 
@@ -103,19 +106,18 @@ impl Player {
         Some(adapted.unwrap_or(asked))
     }
 
-    pub(super) fn can_undo(&self, place: usize) -> bool {
-        self.undoes_script || self.branch().deeds[place].is_readers
-    }
-
     /// The place in [`Self::commands`] of the latest command up to now that can be undone.
     pub fn last_undoable(&self) -> Option<usize> {
-        (0..self.commands_done()).rfind(|place| self.can_undo(*place))
+        (0..self.commands_done()).rfind(|place| self.as_run().can_undo(*place))
     }
 
     /// Whether the reader has acted or opened a branch, so that the run is more than its script.
     pub fn is_edited(&self) -> bool {
-        let deeds = &self.branches[0].deeds;
-        self.branches.len() > 1 || deeds.last().is_some_and(|deed| deed.is_readers)
+        let executions = &self.branches[0].executions;
+        self.branches.len() > 1
+            || executions
+                .last()
+                .is_some_and(|execution| execution.is_readers)
     }
 
     /// Whether [`Self::undo`] has led to this branch, and the reader has not acted since.
@@ -143,8 +145,8 @@ impl Player {
 
     /// The place in [`Self::commands`] of the reader's latest act up to now.
     pub fn last_act(&self) -> Option<usize> {
-        let done = &self.branch().deeds[..self.commands_done()];
-        done.iter().rposition(|deed| deed.is_readers)
+        let done = &self.branch().executions[..self.commands_done()];
+        done.iter().rposition(|execution| execution.is_readers)
     }
 
     /// Goes to the run of this branch's script without the act at `place`, at the same instant. The old branch is
@@ -184,7 +186,7 @@ impl Player {
         }
         self.check_room()?;
         let later = self.repeats(act.end, false);
-        self.seek_move(self.branch().deeds[act.start].moves);
+        self.seek_move(self.branch().executions[act.start].moves);
         self.fork(name)?;
         Ok(self.repeat(later, now, end))
     }
@@ -277,7 +279,7 @@ impl Player {
         let repeats = commands.map(|(place, timed)| Repeat {
             at: timed.at,
             command: branch.meant(place).unwrap_or_else(|| timed.command.clone()),
-            is_readers: branch.deeds[place].is_readers,
+            is_readers: branch.executions[place].is_readers,
             act: branch.act_at(place).start,
             target: if is_elsewhere {
                 Target::Other(branch.origin(place))

@@ -20,6 +20,12 @@ pub(crate) trait Client<S: Service>: Value {
     /// The latest operations, oldest first.
     fn operations(&self) -> Vec<OperationOutline>;
 
+    /// An answered operation, and the revision of the data that has answered it. The story keeps such operations, even
+    /// when their client has forgotten them.
+    fn answered(&self, _number: u64) -> Option<(OperationOutline, Option<u64>)> {
+        None
+    }
+
     /// The number of its latest operation.
     fn issued(&self) -> u64;
 
@@ -112,6 +118,10 @@ impl<S: Service> ClientProcess for HostedClient<S> {
 
     fn operations(&self) -> Vec<OperationOutline> {
         self.0.operations()
+    }
+
+    fn answered(&self, number: u64) -> Option<(OperationOutline, Option<u64>)> {
+        self.0.answered(number)
     }
 
     fn issued(&self) -> u64 {

@@ -188,6 +188,15 @@ impl World {
         client.map_or_else(Vec::new, |client| client.process.get().operations())
     }
 
+    pub(crate) fn answered_operation(
+        &self,
+        id: ClientId,
+        number: u64,
+    ) -> Option<(super::OperationOutline, Option<u64>)> {
+        let client = self.clients.get(&id)?.hosted()?;
+        client.process.get().answered(number)
+    }
+
     pub(crate) fn is_client_killed(&self, id: ClientId) -> bool {
         self.clients.get(&id).is_some_and(|it| it.killed)
     }

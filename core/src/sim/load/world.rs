@@ -61,7 +61,7 @@ impl World {
                 load.crowd.start(now, &mut load.agenda);
             }
         });
-        self.remark_deed(match rate {
+        self.remark_act(match rate {
             0 => "stopped the load and its retries".to_owned(),
             1 => "set the load to 1 request a second".to_owned(),
             _ => format!("set the load to {rate} requests a second"),

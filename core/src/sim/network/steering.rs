@@ -138,7 +138,7 @@ impl World {
             if !dropped.contains(&filter) {
                 dropped.push(filter);
             }
-            self.remark_deed(format!("made the network lose every {filter}"));
+            self.remark_act(format!("made the network lose every {filter}"));
         } else if messages.is_empty() {
             self.begin_act();
             self.remark(format!("no {filter} is on its way, so nothing is dropped"));
@@ -156,7 +156,7 @@ impl World {
     pub(crate) fn drop_none(&mut self) {
         self.begin_act();
         self.network.steering.dropped.clear();
-        self.remark_deed("let the network carry every kind of message again".into());
+        self.remark_act("let the network carry every kind of message again".into());
     }
 
     /// Gives the links of one client a latency, or that of the settings again. The client need not run yet.
@@ -186,7 +186,7 @@ impl World {
         } else {
             format!("{least} to {most}")
         };
-        self.remark_deed(format!("set the latency of client {client} to {span}"));
+        self.remark_act(format!("set the latency of client {client} to {span}"));
         Ok(())
     }
 }

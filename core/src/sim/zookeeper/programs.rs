@@ -162,7 +162,7 @@ impl World {
             return Err(Impossible::SessionExpired(id));
         }
         self.begin_act();
-        self.remark_deed(format!("made {leader} expire the session of {id}"));
+        self.remark_act(format!("made {leader} expire the session of {id}"));
         let node = &mut self.nodes[leader.position()];
         let (clocks, mut outputs) = (node.clock.read(self.now), Vec::new());
         if let Some(Occupant::Server(server)) = &mut node.occupant {
@@ -187,7 +187,7 @@ impl World {
             .lost_replies()
             .insert(id, (verb, prefix.into(), HashedIfSet(in_multi)));
         let verb = verb.unwrap_or("write");
-        self.remark_deed(format!(
+        self.remark_act(format!(
             "made the network lose the reply to the next {verb} of {id}"
         ));
     }

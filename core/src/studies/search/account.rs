@@ -113,14 +113,16 @@ fn steps(player: &Player) -> Vec<AccountStep> {
         _ => false,
     };
     let step = |(place, record): (usize, &Record)| {
-        let mut line = line_of(record);
-        player.name_actor(record, true, &mut line);
-        if let Some(correction) = correction(place) {
-            line.text = format!("{}. Correct Raft would {correction}", line.text);
-        }
+        let act = player
+            .as_run()
+            .naming_the_script()
+            .plain_if(true)
+            .act(record);
+        let text = act.unwrap_or_else(|| line_of(record).text);
+        let remark = correction(place).map(|right| format!(". Correct Raft would {right}"));
         AccountStep {
             time: record.time,
-            text: sentence(&line.text),
+            text: sentence(&format!("{text}{}", remark.unwrap_or_default())),
             is_deviation: deviates(place),
         }
     };

@@ -29,15 +29,11 @@ impl<'a> Call<'a> {
             | (_, Some(Ok(Response::Opened { created: true, .. }))) => Access::Write,
             _ => Access::Other,
         };
-        let revision = answer.and_then(|it| match it.source {
-            Source::Master(_, revision) | Source::Cache(revision) => Some(revision),
-            Source::Library => None,
-        });
         Self {
             client,
             record,
             access,
-            revision,
+            revision: record.revision(),
         }
     }
 

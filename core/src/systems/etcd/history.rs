@@ -154,7 +154,7 @@ fn observed(world: &World, call: &Call<'_>, all: &[&Call<'_>]) -> Observed {
         },
         access,
         keys: ranges.map(KeyRange::label).collect(),
-        revision: call.reply.map(|it| it.revision as u64),
+        revision: call.record.revision(),
         rule: if is_local {
             "a server answers a serializable read from its own store"
         } else {

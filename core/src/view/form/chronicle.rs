@@ -15,6 +15,7 @@ use crate::sim::{Body, BodyKind, Fact, InFlight, Record, World, WorldFact};
 use crate::time::Time;
 use crate::view::build::kind;
 use crate::view::causes::Deliveries;
+use crate::view::story::words::acts::link;
 use crate::view::{
     Family, LeaseKind, Pictures, Scope, ServerView, View, details_of_message, leader_of,
 };
@@ -458,20 +459,9 @@ fn news(world: &World, record: &Record) -> Option<Happening> {
             WorldFact::HealedAll | WorldFact::Healed { .. } => {
                 act(None, "the network heals", Tone::Good)
             }
-            WorldFact::Cut {
-                from,
-                to,
-                both: true,
-            } => act(
-                None,
-                &format!("the link between {from} and {to} is cut"),
-                Tone::Bad,
-            ),
-            WorldFact::Cut { from, to, .. } => act(
-                None,
-                &format!("the link from {from} to {to} is cut"),
-                Tone::Bad,
-            ),
+            WorldFact::Cut { from, to, both } => {
+                act(None, &link(&from, &to, both, "is cut"), Tone::Bad)
+            }
             WorldFact::Partitioned { ref groups } => {
                 let smallest = groups.iter().min_by_key(|group| group.len())?;
                 act(

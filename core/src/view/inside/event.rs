@@ -7,7 +7,8 @@ use crate::ids::{Endpoint, ServerId};
 use crate::machine::{Input, PeerMessage, Timer, Token};
 use crate::raft::Check;
 use crate::sim::{Body, BodyKind, Handled, Lie, Node, Record, World};
-use crate::view::{Hop, List, fields, sentence, word};
+use crate::view::story::words::Wording;
+use crate::view::{Hop, List, fields, sentence};
 use crate::{raft::Timer as RaftTimer, zab::Timer as ZabTimer};
 
 /// The most rules, fields and sentences of the story that an event shows.
@@ -152,7 +153,7 @@ impl Event {
             .iter()
             .all(|rule| rule.bearing != Bearing::Decides)
         {
-            let lines = (self.records.iter()).map(|record| word(record, Some(world), None, None).0);
+            let lines = (self.records.iter()).map(|record| Wording::of_replay(world).line(record));
             let lines = lines.filter(|line| {
                 line.who.is_some() || line.about.endpoints.contains(&self.server.into())
             });

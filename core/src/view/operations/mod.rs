@@ -104,6 +104,7 @@ pub struct CopyView {
 }
 
 /// What a service says of one operation. The view fills in `bar.point` and `bar.why`.
+#[derive(Clone, Debug)]
 pub(crate) struct Observed {
     pub(crate) bar: BarView,
     pub(crate) access: Access,
@@ -113,6 +114,36 @@ pub(crate) struct Observed {
     pub(crate) revision: Option<u64>,
     /// Why a stale answer is allowed, or the promise that a violation breaks. It follows a colon.
     pub(crate) rule: String,
+}
+
+/// An operation that its service has judged, and the operation whose effect it misses.
+#[derive(Clone, Debug)]
+pub(crate) struct Judged(Observed, Option<Observed>);
+
+impl Judged {
+    /// The latest operations, if the service judges its own answers.
+    pub(crate) fn all(world: &World) -> Vec<Self> {
+        let all =
+            (Pictures::of(world).history).map_or_else(Vec::new, |(observe, _)| observe(world).0);
+        let missed = |own: &Observed| own.bar.misses.map(|position| all[position].clone());
+        all.iter()
+            .map(|own| Self(own.clone(), missed(own)))
+            .collect()
+    }
+
+    pub(crate) fn is_of(&self, request: super::RequestId) -> bool {
+        let bar = &self.0.bar;
+        (bar.client, bar.number) == (request.client, request.number)
+            && bar.invoked >= request.invoked
+    }
+
+    pub(crate) const fn judgement(&self) -> Judgement {
+        self.0.bar.judgement
+    }
+
+    pub(crate) fn reason(&self) -> String {
+        state::why(&self.0, self.1.as_ref())
+    }
 }
 
 /// What an operation does with its keys.
@@ -181,7 +212,9 @@ impl HistoryView {
     pub(crate) fn new(world: &World, mut observed: Vec<Observed>, truncated: bool) -> Self {
         order::place(&mut observed);
         for position in 0..observed.len() {
-            observed[position].bar.why = state::why(&observed, &observed[position]);
+            let own = &observed[position];
+            let why = state::why(own, own.bar.misses.map(|missed| &observed[missed]));
+            observed[position].bar.why = format!("{why}.");
         }
         let subject = subject(&observed);
         let named = subject.map(|it| &observed[it]).into_iter();

@@ -10,48 +10,44 @@ fn name(bar: &BarView) -> String {
     format!("{}'s {}{argument}", bar.client, bar.text)
 }
 
-pub(super) fn why(all: &[Observed], it: &Observed) -> String {
+/// The reason for a judgement, without its last full stop.
+pub(super) fn why(it: &Observed, missed: Option<&Observed>) -> String {
     let (bar, own, rule) = (&it.bar, name(&it.bar), &it.rule);
     let result = bar.result.as_deref().unwrap_or("ok");
-    let missed = bar.misses.map(|position| {
-        let other = &all[position];
-        match (other.access, &other.bar.result) {
-            (Access::Read, Some(result)) => {
-                format!(", but {} had returned {result} before", name(&other.bar))
-            }
-            _ => format!(", but {} was answered before", name(&other.bar)),
+    let missed = missed.map(|other| match (other.access, &other.bar.result) {
+        (Access::Read, Some(result)) => {
+            format!(", but {} had returned {result} before", name(&other.bar))
         }
+        _ => format!(", but {} was answered before", name(&other.bar)),
     });
     let missed = missed.map(|it| it + " it began").unwrap_or_default();
     match (bar.judgement, it.access) {
-        (Judgement::Pending, _) => format!("{own} has no answer yet."),
-        (Judgement::Answered | Judgement::Refused, _) => format!("{own} returned {result}."),
+        (Judgement::Pending, _) => format!("{own} has no answer yet"),
+        (Judgement::Answered | Judgement::Refused, _) => format!("{own} returned {result}"),
         (Judgement::Unknown, _) if it.revision.is_some() => {
             format!(
-                "{own} returned {result} from a server without a leader. That may never have been committed."
+                "{own} returned {result} from a server without a leader. That may never have been committed"
             )
         }
         (Judgement::Unknown, Access::Write) => {
-            format!(
-                "{own} got no answer. It may have taken effect, may do so later, or never will."
-            )
+            format!("{own} got no answer. It may have taken effect, may do so later, or never will")
         }
-        (Judgement::Unknown, _) => format!("{own} got no answer."),
+        (Judgement::Unknown, _) => format!("{own} got no answer"),
         (Judgement::Linearizable, Access::Read) => {
             format!(
-                "{own} returned {result}. It is not stale: it misses nothing that a client had been told before it began."
+                "{own} returned {result}. It is not stale: it misses nothing that a client had been told before it began"
             )
         }
         (Judgement::Linearizable, _) => {
             format!(
-                "{own} is linearizable: it takes effect at one moment between its call and its answer."
+                "{own} is linearizable: it takes effect at one moment between its call and its answer"
             )
         }
         (Judgement::Stale, _) => {
-            format!("{own} is stale. It returned {result}{missed}. That is allowed: {rule}.")
+            format!("{own} is stale. It returned {result}{missed}. That is allowed: {rule}")
         }
         (Judgement::Violation, _) => {
-            format!("{own} returned {result}{missed}. That is not allowed: {rule}.")
+            format!("{own} returned {result}{missed}. That is not allowed: {rule}")
         }
     }
 }

@@ -11,8 +11,9 @@ use crate::spec::Ability;
 use crate::time::Time;
 use crate::view::causes::{Decision, Entry, Naming, Request, Trace};
 use crate::view::coordination::knowledge::conflict;
-use crate::view::direct;
-use crate::view::story::sentence;
+use crate::view::sentence;
+use crate::view::story::record::{Fate, Writes};
+use crate::view::story::words::writes;
 
 /// The end of a request, as far as the run has come.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
@@ -76,24 +77,20 @@ type Finding = (Effect, Option<EntryId>, Option<usize>, String);
 
 impl Ending {
     /// `world` is the world at the end of `trace`.
-    pub(super) fn of_direct_write(trace: &Trace, world: &World, entry: &Entry) -> Option<Self> {
+    pub(super) fn of_direct_write(
+        trace: &Trace,
+        world: &World,
+        entry: &Entry,
+        record: &Writes,
+    ) -> Option<Self> {
         let write = world.direct_write(entry.call?.direct_number()?)?;
-        let text = sentence(&direct::fate(
-            world,
-            std::slice::from_ref(write),
-            direct::Progress::of(world, write),
-        ));
+        let (fate, _) = record.fate(world, write);
+        let text = sentence(&writes::fate(world, &[*write], &fate, false));
         Some(Self {
             answer: Answer::Unasked,
             effect: match (entry.decision, entry.result) {
                 (None, _) => Effect::Open,
-                _ if matches!(
-                    direct::Progress::of(world, write),
-                    direct::Progress::Open(_)
-                ) =>
-                {
-                    Effect::Open
-                }
+                _ if matches!(fate, Fate::Open(_)) => Effect::Open,
                 (Some((Decision::Committed, _)), Some(Applied::Refused(_))) => Effect::Refused,
                 (Some((Decision::Committed, _)), _) => Effect::Applied,
                 (Some((Decision::Overruled, _)), _) => Effect::Discarded,

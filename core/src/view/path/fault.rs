@@ -10,11 +10,13 @@ use crate::explain::{Explain, Weight};
 use crate::gist::FactKind;
 use crate::ids::{Endpoint, ServerId};
 use crate::server::ServerFact;
-use crate::sim::{Death, Fact, Record, World, WorldFact};
+use crate::sim::{Death, Fact, World, WorldFact};
 use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::view::causes::{Message, Request, Trace, Trigger};
-use crate::view::{LineView, fold_story, is_told, line_of, state_of};
+use crate::view::story::rows::{fold, is_told};
+use crate::view::story::words::Wording;
+use crate::view::{line_of, state_of};
 
 const MAX_REQUESTS: usize = 3;
 
@@ -27,13 +29,8 @@ struct Fault<'a> {
 }
 
 impl PathView {
-    /// The path of the command at the moment `start`. `words` adds what only the player knows, such as who gave a command.
-    pub(crate) fn of_act(
-        trace: &Trace,
-        world: &World,
-        start: usize,
-        words: &dyn Fn(&Record) -> LineView,
-    ) -> Self {
+    /// The path of the command at the moment `start`. `wording` adds what only the player knows, such as who gave a command.
+    pub(crate) fn of_act(trace: &Trace, world: &World, start: usize, wording: Wording<'_>) -> Self {
         let fault = Fault {
             trace,
             world,
@@ -65,25 +62,20 @@ impl PathView {
                     || gist.kind == FactKind::Connection && gist.is_protocol
             }
         });
-        let mut rows = fold_story(
-            told.map(|(record, _)| record),
-            Weight::Step,
-            usize::MAX,
-            None,
-            &|record, _| (words(record), None),
-        );
+        let told: Vec<_> = told.map(|(record, _)| record).collect();
+        let mut rows = fold(&told, Weight::Step, usize::MAX, None);
         // The reconnections of many clients would crowd out the election.
         if rows.len() + MAX_REQUESTS > MAX_STEPS {
             rows.retain(|row| {
-                !matches!(row.first.who, Some(Endpoint::Client(_)))
-                    || row.first.fact.gist().kind == FactKind::Status
+                !matches!(row.first().who, Some(Endpoint::Client(_)))
+                    || row.first().fact.gist().kind == FactKind::Status
             });
         }
         for folded in rows {
             let Some(moment) = trace.moment_of(folded.last.event) else {
                 continue;
             };
-            let line = folded.row.line;
+            let line = wording.row(&folded).line;
             let at = folded
                 .last
                 .who

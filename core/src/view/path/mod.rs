@@ -15,6 +15,7 @@ mod steps;
 use serde::Serialize;
 
 use super::causes::{Entry, Naming, Request, Trace};
+use super::story::{record::Writes, words::writes};
 use super::{About, OperationView, Scope};
 use crate::concern::EntryId;
 use crate::ids::{ClientId, Endpoint, EventId, ServerId, Zxid};
@@ -25,7 +26,7 @@ use steps::Teller;
 
 pub use ending::{Answer, Effect, Ending};
 pub(crate) use origin::Origin;
-pub(crate) use replication::commit_words;
+pub(crate) use replication::{commit_fact, commit_words};
 
 /// What a reader follows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -162,7 +163,12 @@ impl PathView {
     }
 
     /// The path of entries that no client has asked for.
-    pub(crate) fn of_entries(trace: &Trace, world: &World, entries: Vec<&Entry>) -> Self {
+    pub(crate) fn of_entries(
+        trace: &Trace,
+        world: &World,
+        entries: Vec<&Entry>,
+        record: &Writes,
+    ) -> Self {
         let route = &Route::of_entries(trace, entries);
         let teller = Teller {
             trace,
@@ -174,8 +180,8 @@ impl PathView {
             let write = entry
                 .call
                 .and_then(|call| world.direct_write(call.direct_number()?));
-            path.about.znode = super::direct::key(world, write.copied().as_slice());
-            path.ending = Ending::of_direct_write(trace, world, entry);
+            path.about.znode = writes::key(world, write.copied().as_slice());
+            path.ending = Ending::of_direct_write(trace, world, entry, record);
         }
         path
     }

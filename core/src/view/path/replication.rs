@@ -4,13 +4,14 @@ use super::StepView;
 use super::step::{names, one_each};
 use super::steps::{LONG_WAIT, Placed, Stage, Teller};
 use crate::concern::{Applied, Concern};
-use crate::gist::FactKind;
+use crate::gist::{FactKind, Gist};
 use crate::ids::{Endpoint, ServerId};
 use crate::sentence::verb;
-use crate::sim::World;
+use crate::sim::{Record, World};
 use crate::sorting::SharedSort;
 use crate::view::causes::{Entry, Message, Naming, Trace, Trigger};
-use crate::view::{direct, plain_line};
+use crate::view::plain_line;
+use crate::view::story::words::writes;
 
 impl Teller<'_> {
     pub(super) fn replication(&self, entry: &Entry, notifications: &[Placed]) -> Vec<Placed> {
@@ -73,7 +74,7 @@ impl Teller<'_> {
             Naming::Slot => format!("{leader} proposes a value for {name}"),
         };
         let end = entry.commit().unwrap_or(trace.len());
-        let heartbeat = direct::heartbeat(self.world);
+        let heartbeat = writes::heartbeat(self.world);
         let carries_it = |message: &&Message| {
             message.from == leader && message.concerns.contains(&Concern::Entry(entry.id))
         };
@@ -279,6 +280,15 @@ fn split_at_effects<'a>(
     groups
 }
 
+/// The fact with which a leader commits an entry.
+pub(crate) fn commit_fact<'a>(trace: &'a Trace, entry: &Entry) -> Option<&'a (Record, Gist)> {
+    let covers = |(first, last)| (first..=last).contains(&entry.position);
+    (trace.moments[entry.commit()?].facts.iter()).find(|(_, gist)| {
+        matches!(gist.kind, FactKind::Commit | FactKind::Victory)
+            && gist.positions.is_some_and(covers)
+    })
+}
+
 /// The commit of one entry as a clause, and its reason. The leader's own fact may cover a whole batch.
 pub(crate) fn commit_words(
     trace: &Trace,
@@ -286,12 +296,7 @@ pub(crate) fn commit_words(
     entry: &Entry,
 ) -> Option<(String, Option<String>)> {
     let (moment, name) = (&trace.moments[entry.commit()?], trace.naming.name(entry));
-    let (record, gist) = moment.facts.iter().find(|(_, gist)| {
-        matches!(gist.kind, FactKind::Commit | FactKind::Victory)
-            && gist
-                .positions
-                .is_some_and(|(first, last)| (first..=last).contains(&entry.position))
-    })?;
+    let (record, gist) = commit_fact(trace, entry)?;
     let (at, line) = (moment.at?, plain_line(world, record));
     Some(match trace.naming {
         _ if gist.kind == FactKind::Victory => (

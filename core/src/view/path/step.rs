@@ -4,7 +4,7 @@ use super::{Hop, StepKind, StepView};
 use crate::ids::Endpoint;
 use crate::sorting::SharedSort;
 use crate::view::causes::{Delivery, Message, Trace};
-use crate::view::story::{List, sentence};
+use crate::view::{List, sentence};
 
 /// The most steps besides the notifications. A longer path loses its middle.
 pub(super) const MAX_STEPS: usize = 15;

@@ -13,8 +13,8 @@ use crate::sim::{Record, World};
 use crate::sorting::SharedSort;
 use crate::time::Duration;
 use crate::view::causes::{Message, Request, Trace, Trigger};
-use crate::view::story::{absence_words, sentence};
-use crate::view::{LineView, plain_line, state_of, story_of};
+use crate::view::story::words::plain::absence_words;
+use crate::view::{LineView, plain_line, sentence, state_of, story_of};
 
 const MAX_NOTIFICATIONS: usize = 8;
 /// A step says how long the request waited before it, from this long on.

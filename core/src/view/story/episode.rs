@@ -1,15 +1,99 @@
-//! A row of the story that stands for a whole request, act or incident.
+//! The worded rows and headlines that a screen gets.
 
-use crate::client::ClientFact;
-use crate::client::recipes::Call;
-use crate::explain::Explain;
-use crate::gist::FactKind;
-use crate::ids::{ClientId, Endpoint};
-use crate::sim::Fact;
+use std::fmt;
+
+use serde::Serialize;
+
+use super::words::{Clauses, recipes::answer};
+use crate::ids::Endpoint;
+use crate::sim::host::OperationOutline;
+use crate::sim::{Fact, Record};
 use crate::time::Time;
-use crate::view::{BarView, Judgement, LineView, News, OperationView, RequestId, RowView, Subject};
-use crate::view::{Effect, Ending, recipe_words};
+use crate::view::{Effect, Ending, Judgement, LineView, RequestId, Subject};
 use crate::zookeeper::{ErrorCode, Request};
+
+/// A row of the story.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
+pub struct RowView {
+    /// What it tells, the news first and then the reason. Event, time and rule are those of the first
+    /// fact in it. A row of commits or repeated elections has the event and time of the last.
+    #[serde(flatten)]
+    pub line: LineView,
+    /// All who did it, S1 first.
+    pub all: Vec<Endpoint>,
+    /// How many facts it stands for.
+    pub facts: usize,
+    /// The exact form of a key moment that is told in plain words: `A: create /app → /app`.
+    pub exact: Option<String>,
+}
+
+impl RowView {
+    /// The same row with other words.
+    pub(super) fn saying(mut self, clauses: Clauses) -> Self {
+        (self.line.text, self.line.why) = clauses;
+        self
+    }
+}
+
+impl fmt::Display for RowView {
+    /// The news as a sentence, then the reason as another: `S4 becomes leader of term 1. S3, S4 and S5
+    /// voted for it: a majority of the 5 voters.`
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&sentence(&self.line.text))?;
+        let Some(why) = &self.line.why else {
+            return Ok(());
+        };
+        write!(f, " {}", sentence(why))
+    }
+}
+
+/// The text of a line or a reason with a capital and a full stop.
+pub fn sentence(text: &str) -> String {
+    let mut letters = text.chars();
+    let first = letters.next().into_iter().flat_map(char::to_uppercase);
+    first.chain(letters).chain(['.']).collect()
+}
+
+/// The headline of a settled outcome. It is displayed as whole sentences.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct News {
+    /// The instant at which the outcome came about.
+    pub time: Time,
+    /// What has happened.
+    pub kind: NewsKind,
+    pub(super) text: String,
+}
+
+impl fmt::Display for News {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text)
+    }
+}
+
+/// The kinds of [`News`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum NewsKind {
+    /// A direct write is committed.
+    Committed,
+    /// A direct write can never be committed.
+    Lost,
+    /// A server has deleted the end of its log.
+    Deleted,
+    /// A follower has received the entries that it lacked.
+    Repaired,
+    /// A server has become leader.
+    Elected,
+    /// Voters have refused a candidate whose log or term is behind theirs.
+    Refused,
+    /// An election has ended without a winner.
+    NoLeader,
+    /// A leader has stepped down, or its epoch has ended.
+    SteppedDown,
+    /// A client's session has expired.
+    Expired,
+}
 
 /// A request, an act or an incident.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -34,11 +118,8 @@ pub struct Episode {
     pub is_write: bool,
     /// What has really come of a request that is in doubt, as sentences: see [`Self::conclude`].
     pub effect: Option<String>,
-    /// The first fact of its row.
-    pub(crate) fact: Option<Fact>,
-    /// The recipe that may have made its request.
-    pub(crate) recipe: Option<Box<Call>>,
-    pub(crate) news: Option<News>,
+    pub(super) fact: Option<Fact>,
+    pub(super) news: Option<News>,
 }
 
 /// What has come of a request.
@@ -60,40 +141,29 @@ pub enum Outcome {
 }
 
 impl Outcome {
-    pub(crate) fn of(
-        operation: &OperationView,
+    pub(super) fn of(
+        operation: &OperationOutline,
         verdict: Option<Judgement>,
-        bar: Option<&BarView>,
-        fact: Option<&Fact>,
+        record: Option<&Record>,
     ) -> Self {
-        match (verdict, bar.map(|bar| bar.judgement), operation.ok) {
-            (Some(Judgement::Stale), ..) | (_, Some(Judgement::Stale), _) => Self::Stale,
-            (Some(Judgement::Violation), ..) | (_, Some(Judgement::Violation), _) => {
-                Self::Violation
-            }
+        let result = operation.answer.as_ref().map(|(_, result)| result);
+        match (verdict, result, record.and_then(|own| answer(&own.fact))) {
+            (Some(Judgement::Stale), ..) => Self::Stale,
+            (Some(Judgement::Violation), ..) => Self::Violation,
             // A read that has failed has changed nothing, so nothing is in doubt.
-            (.., Some(false)) if matches!(fact, Some(Fact::Client(ClientFact::Answered { request: Some(request), reply: Err(ErrorCode::ConnectionLoss), .. })) if !request.is_write()) => {
+            (.., Some((request, Err(ErrorCode::ConnectionLoss)))) if !request.is_write() => {
                 Self::Failed
             }
-            (Some(Judgement::Unknown), ..) | (_, Some(Judgement::Unknown), _) => Self::Unknown,
-            (.., None) => Self::Pending,
-            (.., Some(true)) => Self::Answered,
-            (.., Some(false)) => match operation.outcome.as_deref() {
-                // The server may have run the request, and its answer was lost.
-                Some("TIMEOUT" | "BROKEN_BINDING") => Self::Unknown,
-                _ if matches!(
-                    fact,
-                    Some(Fact::Client(ClientFact::Answered {
-                        request: Some(Request::Exists { .. }),
-                        reply: Err(ErrorCode::NoNode),
-                        ..
-                    }))
-                ) =>
-                {
-                    Self::Answered
-                }
-                _ => Self::Failed,
-            },
+            (Some(Judgement::Unknown), ..) => Self::Unknown,
+            (_, None, _) => Self::Pending,
+            (_, Some(Ok(_)), _) | (.., Some((Request::Exists { .. }, Err(ErrorCode::NoNode)))) => {
+                Self::Answered
+            }
+            // The server may have run the request, and its answer was lost.
+            (_, Some(Err(code)), _) if code == "TIMEOUT" || code == "BROKEN_BINDING" => {
+                Self::Unknown
+            }
+            _ => Self::Failed,
         }
     }
 
@@ -111,7 +181,7 @@ impl Outcome {
 }
 
 impl Episode {
-    pub(crate) const fn of(row: RowView) -> Self {
+    pub(super) const fn of(row: RowView) -> Self {
         Self {
             subject: Subject::Event(row.line.event, row.line.time),
             row,
@@ -123,7 +193,6 @@ impl Episode {
             is_write: false,
             effect: None,
             fact: None,
-            recipe: None,
             news: None,
         }
     }
@@ -134,12 +203,10 @@ impl Episode {
         self.news.as_ref()
     }
 
-    /// Whether it tells that a server becomes leader.
+    /// The first fact of its row.
     #[doc(hidden)]
-    pub fn is_victory(&self) -> bool {
-        self.fact
-            .as_ref()
-            .is_some_and(|fact| fact.gist().kind == FactKind::Victory)
+    pub const fn fact(&self) -> Option<&Fact> {
+        self.fact.as_ref()
     }
 
     /// The number of the direct write that it tells. Of several, this is the last.
@@ -164,62 +231,5 @@ impl Episode {
         if ending.time <= now && ending.effect != Effect::Open {
             self.effect.clone_from(&ending.effect_text);
         }
-    }
-
-    /// Whether a recipe has only asked the same again, and got the same answer.
-    fn repeats(&self, earlier: &Self) -> bool {
-        let [own, other] =
-            [self, earlier].map(|row| row.fact.as_ref().and_then(recipe_words::answer));
-        !earlier.inside.is_empty() && own.is_some() && own == other
-    }
-
-    /// Puts the requests that a recipe makes into the row of their result: `A holds the lock`.
-    pub(crate) fn fold_recipes(episodes: Vec<Self>) -> Vec<Self> {
-        let mut folded: Vec<Self> = Vec::new();
-        // For each client, the place in `folded` of the row that collects its recipe's requests.
-        let mut open: Vec<(ClientId, usize)> = Vec::new();
-        for mut episode in episodes {
-            let line = &episode.row.line;
-            let recipe = match (line.who, &episode.fact) {
-                (
-                    Some(Endpoint::Client(client)),
-                    Some(Fact::Client(ClientFact::Recipe { call, .. })),
-                ) => Some((client, call)),
-                (Some(Endpoint::Client(client)), _) => {
-                    episode.recipe.as_deref().map(|call| (client, call))
-                }
-                _ => None,
-            };
-            let is_step = matches!(episode.outcome, Some(Outcome::Answered | Outcome::Failed))
-                && !episode.is_asked;
-            let is_result = matches!(episode.fact, Some(Fact::Client(ClientFact::Recipe { .. })));
-            if let Some((client, recipe)) = recipe.filter(|_| is_step || is_result) {
-                let mut previous = None;
-                let nth = open.iter().position(|(id, _)| *id == client);
-                let repeated = || {
-                    let last = folded
-                        .iter()
-                        .rposition(|own| own.row.line.who == line.who)?;
-                    episode.repeats(&folded[last]).then_some(last)
-                };
-                if let Some(place) = nth.map(|nth| open.remove(nth).1).or_else(repeated) {
-                    let earlier = folded.remove(place);
-                    (episode.inside, previous) = (earlier.inside, earlier.fact);
-                    open.iter_mut()
-                        .filter(|(_, other)| *other > place)
-                        .for_each(|(_, other)| *other -= 1);
-                }
-                if let Some(fact) = episode.fact.as_ref().filter(|_| is_step) {
-                    episode.inside.push(episode.row.line.clone());
-                    episode.row.line.why = None;
-                    let (deed, stays) = recipe_words::step(recipe, fact, previous.as_ref());
-                    episode.row.line.text = format!("{client} {deed}");
-                    episode.outcome = Some(Outcome::Answered);
-                    open.extend((!stays).then_some((client, folded.len())));
-                }
-            }
-            folded.push(episode);
-        }
-        folded
     }
 }

@@ -1,6 +1,6 @@
 //! The story of runs that everybody sees first.
 
-use super::*;
+use crate::explain::Weight;
 use crate::history::Player;
 
 fn told(header: &str, lines: &[&str], least: Weight) -> Vec<String> {
@@ -154,7 +154,7 @@ fn a_log_that_is_behind_is_a_reason_to_lose() {
         .iter()
         .find(|row| row.starts_with("S1 loses the election"));
     assert!(
-        lost.is_some_and(|row| row.contains("because S1's log was behind")),
+        lost.is_some_and(|row| row.contains("log is behind")),
         "{moments:#?}"
     );
 }
@@ -184,7 +184,7 @@ fn key_moments_are_in_words_and_keep_the_exact_form_beside_them() {
         "B's watch on /app fires: its data changed.",
         "A learns that it has changed /app to \"bye\".",
         "A cannot delete /none. There is no such znode.",
-        "B's session ends, and its ephemeral znodes are deleted. A majority has agreed that the session has expired.",
+        "B's session ends, and its ephemeral znodes are deleted. A majority has agreed, because the leader had no news of the client for the whole session timeout.",
     ] {
         assert!(
             moments.iter().any(|row| row == sentence),

@@ -16,9 +16,9 @@ pub(super) struct Background<'a> {
     /// Whether writes go through a log.
     pub(super) has_layers: bool,
     /// All rows from before the question.
-    pub(super) earlier: &'a [Row],
+    pub(super) earlier: &'a [Row<'a>],
     /// The question's own steps.
-    pub(super) chosen: &'a [&'a Row],
+    pub(super) chosen: &'a [&'a Row<'a>],
 }
 
 impl Background<'_> {
@@ -67,7 +67,7 @@ impl Background<'_> {
         places
     }
 
-    fn explains(&self, row: &Row) -> bool {
+    fn explains(&self, row: &Row<'_>) -> bool {
         let subjects = self.subjects;
         let has_key = subjects.has_key(row.gist.key.as_ref());
         match row.gist.kind {
@@ -98,7 +98,7 @@ impl Background<'_> {
         }
     }
 
-    fn of_kind(&self, kind: FactKind) -> impl Iterator<Item = &&Row> {
+    fn of_kind(&self, kind: FactKind) -> impl Iterator<Item = &&Row<'_>> {
         self.chosen.iter().filter(move |row| row.gist.kind == kind)
     }
 
@@ -106,7 +106,7 @@ impl Background<'_> {
     fn outdated_read(&self) -> Vec<usize> {
         let find = |client: Endpoint| {
             let is_own =
-                |row: &Row| row.gist.kind == FactKind::Answer && row.actor() == Some(client);
+                |row: &Row<'_>| row.gist.kind == FactKind::Answer && row.actor() == Some(client);
             let place = self.earlier.iter().rposition(is_own)?;
             let read = &self.earlier[place];
             let request = self.trace.request_ended_at(read.moment())?;
@@ -132,7 +132,7 @@ impl Background<'_> {
 
     /// The write with which a rival for a lock has queued a second time, and so has lost its place.
     fn lost_place(&self) -> Option<usize> {
-        let is_queued = |row: &Row| {
+        let is_queued = |row: &Row<'_>| {
             row.gist.kind == FactKind::Effect
                 && self.subjects.has_key(row.gist.key.as_ref())
                 && !self
@@ -150,7 +150,8 @@ impl Background<'_> {
             .rposition(is_queued)
             .filter(|_| is_about_lock)?;
         let rival = self.earlier[place].gist.peer;
-        let has_expired = |row: &Row| row.gist.kind == FactKind::Expiry && row.gist.peer == rival;
+        let has_expired =
+            |row: &Row<'_>| row.gist.kind == FactKind::Expiry && row.gist.peer == rival;
         let mut before = self.earlier[..place].iter();
         before
             .any(|row| row.gist.peer == rival && (is_queued(row) || has_expired(row)))

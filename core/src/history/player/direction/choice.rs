@@ -27,7 +27,7 @@ pub(super) struct Choice<'a> {
 
 impl Choice<'_> {
     /// The question's acts, a row for each outcome, and the most telling of their causes: their places in `rows`, the best first.
-    pub(super) fn choose(&self, rows: &[Row]) -> Vec<usize> {
+    pub(super) fn choose(&self, rows: &[Row<'_>]) -> Vec<usize> {
         let trace = self.trace;
         // The question was judged at the last moment, on what its subjects had heard by then.
         let mut goals = self.outcomes.to_vec();
@@ -40,14 +40,14 @@ impl Choice<'_> {
                 .rposition(|moment| moment.at == Some(*end))
         }));
         let past = trace.past(&goals);
-        let is_in = |marks: &[bool], row: &Row| row.moments.iter().any(|moment| marks[*moment]);
+        let is_in = |marks: &[bool], row: &Row<'_>| row.moments.iter().any(|moment| marks[*moment]);
         // What follows the last outcome explains it less than what has led to it, unless it changes or refuses something.
-        let is_late = |row: &Row| {
+        let is_late = |row: &Row<'_>| {
             let is_after = |last: &usize| row.moments[0] > *last;
             !matches!(row.gist.kind, FactKind::Effect | FactKind::Refusal)
                 && self.outcomes.iter().max().is_some_and(is_after)
         };
-        let points = |row: &Row| {
+        let points = |row: &Row<'_>| {
             // A fault or a lost message acts by silence, so it is in nobody's past. A violation can join facts
             // that know nothing of each other.
             let may_matter = self
@@ -89,7 +89,7 @@ impl Choice<'_> {
     }
 
     /// Makes room for a cause from before the question, which says more than a stage on the way to an election or an answer.
-    pub(super) fn drop_minor(&self, rows: &[Row], chosen: &mut Vec<usize>) {
+    pub(super) fn drop_minor(&self, rows: &[Row<'_>], chosen: &mut Vec<usize>) {
         use FactKind::{Campaign, Connection, Reply, Vote};
         let is_minor = |place: &usize| {
             let row = &rows[*place];
@@ -102,7 +102,7 @@ impl Choice<'_> {
     }
 
     /// The points for the kind of a row. `None` if it belongs to another layer than the question.
-    fn worth(&self, row: &Row) -> Option<i32> {
+    fn worth(&self, row: &Row<'_>) -> Option<i32> {
         use FactKind::{
             Act, Answer, Append, Campaign, Commit, Connection, Discard, Effect, Expiry,
             Invalidation, Loss, Notification, Other, Proposal, Recovery, Refusal, Reply, Request,
@@ -176,9 +176,9 @@ impl Choice<'_> {
 }
 
 /// The points that a row loses once a row of its kind is chosen.
-fn repetition(chosen: &Row, row: &Row) -> i32 {
+fn repetition(chosen: &Row<'_>, row: &Row<'_>) -> i32 {
     match row.gist.kind {
-        _ if chosen.text == row.text => 12,
+        _ if chosen.is_like(row) => 12,
         // Under Zab, the row of a commit can tell the victory as well.
         FactKind::Victory
             if chosen.gist.kind == FactKind::Effect && chosen.moments[0] == row.moment() =>

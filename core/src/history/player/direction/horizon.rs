@@ -5,7 +5,7 @@ use crate::gist::FactKind;
 use crate::ids::{Endpoint, EventId};
 use crate::sim::Record;
 use crate::time::Duration;
-use crate::view::is_told;
+use crate::view::story::rows::is_told;
 
 /// After so long without news, the consequences of an act are over.
 const SETTLED: Duration = Duration::from_millis(450);

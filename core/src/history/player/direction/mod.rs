@@ -10,7 +10,6 @@
 //! steps, and the run itself follows later. The run is never rewound, so the reader's next act does not open a new
 //! branch.
 
-mod acts;
 mod background;
 mod choice;
 mod horizon;
@@ -34,6 +33,7 @@ use crate::ids::{Endpoint, EventId};
 use crate::script::{Command, Condition, Fact, Step, parse_line_with};
 use crate::sentence::{About, Part, Sentence, Urgency};
 use crate::sim::Record;
+use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::time::{Duration, Time};
 use crate::view::causes::Trace;
@@ -99,15 +99,6 @@ impl Cue {
             label: None,
             is_written: false,
             sentences,
-        }
-    }
-
-    fn of_row(at: Position, row: Row) -> Self {
-        let clauses = std::iter::once(&row.text).chain(&row.why);
-        let sentences = clauses.map(|clause| Part::of_clause(clause)).collect();
-        Self {
-            label: row.label,
-            ..Self::new(at, sentences, row.about)
         }
     }
 
@@ -216,9 +207,12 @@ impl Rehearsal {
         if let Ok(Some(Step::Command { .. })) =
             parse_line_with(done, 1, &Player::names(player.world()))
         {
-            let deeds = &player.branch().deeds[..player.commands_done()];
-            self.acts
-                .extend(deeds.iter().rposition(|deed| deed.is_readers));
+            let executions = &player.branch().executions[..player.commands_done()];
+            self.acts.extend(
+                executions
+                    .iter()
+                    .rposition(|execution| execution.is_readers),
+            );
         }
     }
 
@@ -342,7 +336,7 @@ impl Rehearsal {
         };
         let mut chosen = choice.choose(&rows);
         // What does not happen has no row, so a last step says what is so.
-        let is_recent = |row: &Row| {
+        let is_recent = |row: &Row<'_>| {
             !row.is_own
                 && (outcomes.contains(&row.moment())
                     || player.now().since(trace.moments[row.moment()].time) < LAST_MOMENT)
@@ -367,21 +361,24 @@ impl Rehearsal {
             choice.drop_minor(&rows, &mut chosen);
         }
         background.truncate(room - chosen.len());
-        let pick = |rows: Vec<Row>, places: Vec<usize>| {
-            (0..)
-                .zip(rows)
-                .filter_map(move |(place, row)| places.contains(&place).then_some(row))
-        };
-        let background = pick(earlier, background).map(|row| Row {
-            text: format!("earlier: {}", row.text),
-            ..row
-        });
-        let rows = pick(rows, chosen);
+        // The steps are told in the order of the run.
+        background.shared_sort();
+        chosen.shared_sort();
+        let background = background
+            .iter()
+            .map(|place| (&earlier[*place], "earlier: "));
         let mut cursor = beginning.clone();
-        let cue = |row: Row| {
+        let cue = |(row, tense): (&Row<'_>, &str)| {
             while cursor.world().event() < trace.moments[row.moment()].event && cursor.step() {}
-            Cue::of_row(cursor.position(), row)
+            let (text, why) = (row.step).clauses(player.as_run(), trace, &row.about.endpoints);
+            let clauses = [Some(format!("{tense}{text}")), why].into_iter().flatten();
+            let sentences = clauses.map(|clause| Part::of_clause(&clause)).collect();
+            Cue {
+                label: row.step.label(&row.about.endpoints),
+                ..Cue::new(cursor.position(), sentences, row.about.clone())
+            }
         };
+        let rows = chosen.iter().map(|place| (&rows[*place], ""));
         let state =
             needs_state.then(|| player.state_cue(subjects, &standing, &trace.moments[start..]));
         background.chain(rows).map(cue).chain(state).collect()
@@ -409,7 +406,7 @@ impl Rehearsal {
             .filter(|request| {
                 self.acts
                     .iter()
-                    .any(|place| player.asks_for(*place, request.id))
+                    .any(|place| player.as_run().asks_for(*place, request.id))
             })
             .collect();
         // A read that the answer names depends on what its client has read just before.
@@ -505,12 +502,18 @@ impl Player {
     /// The place just before the latest act up to now. An act may consist of several commands.
     #[doc(hidden)]
     pub fn before_last_act(&self) -> Option<Position> {
-        let deeds = &self.branch().deeds[..self.commands_done()];
-        let first = deeds.iter().rposition(|deed| !deed.continues)?;
+        let executions = &self.branch().executions[..self.commands_done()];
+        let first = executions
+            .iter()
+            .rposition(|execution| !execution.continues)?;
         // A run's first act may set a whole scene, of which only the last command is news.
-        let first = if first == 0 { deeds.len() - 1 } else { first };
+        let first = if first == 0 {
+            executions.len() - 1
+        } else {
+            first
+        };
         Some(Position {
-            moves: deeds[first].moves,
+            moves: executions[first].moves,
             time: self.commands()[first].at,
         })
     }

@@ -112,14 +112,14 @@ impl Subjects {
     }
 
     /// Two points if a row is about a server or client of the question, and two for its key.
-    pub(super) fn relevance(&self, row: &Row) -> i32 {
+    pub(super) fn relevance(&self, row: &Row<'_>) -> i32 {
         let mut ends = row.about.endpoints.iter().chain(&row.gist.peer);
         2 * i32::from(ends.any(|end| self.endpoints.contains(end)))
             + 2 * i32::from(self.has_key(row.gist.key.as_ref()))
     }
 
     /// Whether the answer is about a znode that exists, and `last`, the last step, is about something else.
-    pub(super) fn misses_znode(&self, last: &Row) -> bool {
+    pub(super) fn misses_znode(&self, last: &Row<'_>) -> bool {
         let is_about_znodes = self
             .claims
             .iter()

@@ -5,13 +5,13 @@ use super::subjects::Subjects;
 use crate::concern::Applied;
 use crate::gist::{FactKind, Gist};
 use crate::ids::{Endpoint, ServerId};
-use crate::sentence::{About, verb};
+use crate::sentence::About;
 use crate::sim::World;
 use crate::sorting::SharedSort;
 use crate::spec::Ability;
-use crate::view::List;
 use crate::view::causes::{Entry, Request, Trace};
-use crate::view::path::commit_words;
+use crate::view::path::commit_fact;
+use crate::view::story::words::steps::{EntryStage, Step};
 
 pub(super) struct Write<'a> {
     pub(super) trace: &'a Trace,
@@ -20,66 +20,35 @@ pub(super) struct Write<'a> {
     pub(super) entry: &'a Entry,
 }
 
-impl Write<'_> {
+impl<'a> Write<'a> {
     /// `start` is the first moment of the question.
-    pub(super) fn rows(&self, start: usize, subjects: &Subjects) -> Vec<Row> {
-        let (entry, (name, call)) = (self.entry, self.names());
-        let (kind, again, why) = if self.is_retry() {
-            (
-                FactKind::Retry,
-                " again",
-                Some("the client's server has passed it on a second time".into()),
-            )
+    pub(super) fn rows(&self, start: usize, subjects: &Subjects) -> Vec<Row<'a>> {
+        let (trace, entry) = (self.trace, self.entry);
+        let is_retry = (trace.entries_of(self.request))
+            .any(|first| first.call == entry.call && first.created < entry.created);
+        let mut rows = vec![if is_retry {
+            self.row(FactKind::Retry, EntryStage::Retried, entry.created)
         } else {
-            (FactKind::Proposal, "", None)
-        };
-        let mut rows = vec![self.row(
-            kind,
-            entry.created,
-            format!("{} appends {call}{again} as {name}", entry.leader),
-            why,
-        )];
+            self.row(FactKind::Proposal, EntryStage::Proposed, entry.created)
+        }];
         rows.extend(self.spread(FactKind::Append, &entry.copies, start));
         rows.extend(self.spread(FactKind::Discard, &entry.deletions, start));
-        rows.extend(self.commit());
+        let kind = match entry.result.filter(|_| self.has_znodes()) {
+            Some(Applied::Refused(_) | Applied::Duplicate) => FactKind::Refusal,
+            Some(_) => FactKind::Effect,
+            None => FactKind::Commit,
+        };
+        let commit = commit_fact(trace, entry).and(entry.commit());
+        rows.extend(commit.map(|moment| self.row(kind, EntryStage::Committed, moment)));
         // A question about one server's copy turns on when that server applies the entry.
-        for moment in entry
-            .executions
-            .iter()
-            .skip(1)
-            .filter(|_| self.has_znodes() && entry.result == Some(Applied::Done))
-        {
-            if let Some(server) = self.trace.moments[*moment]
-                .at
-                .filter(|server| subjects.endpoints.contains(server))
-            {
-                let why = "only now does it know that the entry is committed".into();
-                rows.push(self.row(
-                    FactKind::Effect,
-                    *moment,
-                    format!("{server} applies {name}, {call}"),
-                    Some(why),
-                ));
-            }
+        if self.has_znodes() && entry.result == Some(Applied::Done) {
+            let later = entry.executions.iter().skip(1);
+            let asked = later.filter(|moment| subjects.has(trace.moments[**moment].at));
+            rows.extend(
+                asked.map(|moment| self.row(FactKind::Effect, EntryStage::Applied, *moment)),
+            );
         }
         rows
-    }
-
-    /// `entry 3`, and ``A's `create /app` ``.
-    fn names(&self) -> (String, String) {
-        (
-            self.trace.naming.name(self.entry),
-            format!(
-                "{}'s `{}`",
-                self.request.id.client, self.request.operation.text
-            ),
-        )
-    }
-
-    fn is_retry(&self) -> bool {
-        self.trace
-            .entries_of(self.request)
-            .any(|first| first.call == self.entry.call && first.created < self.entry.created)
     }
 
     /// The other services have facts of their own for the effect of a write.
@@ -87,38 +56,26 @@ impl Write<'_> {
         self.world.settings().protocol.has(Ability::Znodes)
     }
 
-    fn row(&self, kind: FactKind, moment: usize, text: String, why: Option<String>) -> Row {
-        let (entry, key) = (
-            self.entry,
-            self.request.operation.key.as_ref().map(|(key, _)| key),
-        );
+    fn row(&self, kind: FactKind, stage: EntryStage, moment: usize) -> Row<'a> {
+        let (entry, request) = (self.entry, self.request);
+        let key = request.operation.key.as_ref().map(|(key, _)| key);
         // An entry that is stuck explains to any question why the write has no effect.
         let is_protocol = !matches!(kind, FactKind::Effect | FactKind::Refusal)
             && (entry.commit().is_some() || !self.has_znodes());
+        let has_indexes = self.world.settings().protocol.runs_raft();
         Row {
             moments: vec![moment],
-            text,
-            why,
-            label: self.trace.moments[moment].at.map(|server| match kind {
-                FactKind::Proposal | FactKind::Retry => format!("{server} appends"),
-                _ if entry.commit() == Some(moment) => format!("{server} commits"),
-                _ => format!("{server} applies"),
-            }),
+            step: Step::Entry(request, entry, stage),
             about: About {
                 endpoints: Vec::from_iter(self.trace.moments[moment].at),
                 znode: key.cloned(),
-                entries: self
-                    .world
-                    .settings()
-                    .protocol
-                    .runs_raft()
-                    .then_some((entry.position, entry.position)),
+                entries: has_indexes.then_some((entry.position, entry.position)),
                 message: None,
             },
             gist: Gist {
                 call: entry.call,
                 is_protocol,
-                ..kind.gist().peer(self.request.id.client).key(key)
+                ..kind.gist().peer(request.id.client).key(key)
             },
             is_turn: true,
             is_own: false,
@@ -126,68 +83,25 @@ impl Write<'_> {
     }
 
     /// One row for all servers that copy the entry, or for all that delete it.
-    fn spread(&self, kind: FactKind, servers: &[(ServerId, usize)], start: usize) -> Option<Row> {
+    fn spread(
+        &self,
+        kind: FactKind,
+        servers: &[(ServerId, usize)],
+        start: usize,
+    ) -> Option<Row<'a>> {
         let recent = servers.iter().filter(|(_, moment)| *moment >= start);
         let (mut who, moments): (Vec<_>, Vec<_>) = recent
             .map(|(server, moment)| (Endpoint::from(*server), *moment))
             .unzip();
-        let (last, (name, call)) = (&self.trace.moments[*moments.last()?], self.names());
         who.shared_sort();
         who.dedup();
-        let (one, many, why) = match kind {
-            FactKind::Append => ("appends", "append", None),
-            _ if last.has(FactKind::Act) => ("loses", "lose", Some("it is not on disk")),
-            _ => (
-                "deletes",
-                "delete",
-                self.world
-                    .settings()
-                    .rules
-                    .truncate_only_on_conflict
-                    .then_some("the leader's log does not have it"),
-            ),
+        let stage = match kind {
+            FactKind::Append => EntryStage::Copied,
+            _ if self.trace.moments[*moments.last()?].has(FactKind::Act) => EntryStage::Forgotten,
+            _ => EntryStage::Deleted,
         };
-        let text = format!(
-            "{} {} {name}, {call}",
-            List(&who),
-            verb(who.len(), one, many)
-        );
-        let mut row = self.row(kind, moments[0], text, why.map(str::to_owned));
-        row.label = Some(format!("{} {}", List(&who), verb(who.len(), one, many)));
+        let mut row = self.row(kind, stage, *moments.first()?);
         (row.moments, row.about.endpoints) = (moments, who);
         Some(row)
-    }
-
-    fn commit(&self) -> Option<Row> {
-        let ((clause, why), (_, call)) = (
-            commit_words(self.trace, self.world, self.entry)?,
-            self.names(),
-        );
-        let is_second = self
-            .trace
-            .entries_of(self.request)
-            .any(|first| first.result == Some(Applied::Done) && first.created < self.entry.created);
-        let (kind, text, why) = match self.entry.result.filter(|_| self.has_znodes()) {
-            Some(Applied::Refused(error)) => (
-                FactKind::Refusal,
-                format!("{clause}, but {call} fails with {error}"),
-                Some("so the entry changes nothing".into()),
-            ),
-            Some(Applied::Duplicate) => (
-                FactKind::Refusal,
-                format!("{clause}, but does not apply {call} again"),
-                Some("it recognises the duplicate".into()),
-            ),
-            Some(_) => (
-                FactKind::Effect,
-                format!(
-                    "{clause}: {call} takes effect{}",
-                    if is_second { " again" } else { "" }
-                ),
-                why,
-            ),
-            None => (FactKind::Commit, format!("{clause}: {call}"), why),
-        };
-        Some(self.row(kind, self.entry.commit()?, text, why))
     }
 }

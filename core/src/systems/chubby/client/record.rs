@@ -31,6 +31,14 @@ pub(crate) enum Source {
 }
 
 impl Record {
+    /// The revision of the database that has answered it.
+    pub(crate) fn revision(&self) -> Option<u64> {
+        match self.answer.as_ref()?.source {
+            Source::Master(_, revision) | Source::Cache(revision) => Some(revision),
+            Source::Library => None,
+        }
+    }
+
     /// The answer in a few words.
     pub(crate) fn result(&self) -> Option<String> {
         Some(

@@ -187,6 +187,11 @@ impl host::Client<Etcd> for Client {
         outlines
     }
 
+    fn answered(&self, number: u64) -> Option<(OperationOutline, Option<u64>)> {
+        let record = self.answered.iter().rfind(|own| own.number == number)?;
+        Some((record.outline(), record.revision()))
+    }
+
     fn issued(&self) -> u64 {
         self.operations
     }

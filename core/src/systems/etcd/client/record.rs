@@ -109,6 +109,14 @@ impl fmt::Display for Answer {
 }
 
 impl Record {
+    /// The revision of the store that has answered it.
+    pub(crate) fn revision(&self) -> Option<u64> {
+        match &self.answer {
+            Some((_, Ok(Answer::Reply(reply)))) => Some(reply.revision as u64),
+            _ => None,
+        }
+    }
+
     pub(super) fn outline(&self) -> OperationOutline {
         let words = |result: &Result<Answer, Failure>| match result {
             Ok(answer) => Ok(answer.to_string()),

@@ -1,18 +1,149 @@
-//! Finds what only the whole run shows of a fact: that a read was stale, or why a request, a connection or a session ended.
+//! What a fact's sentence needs from the time of its event, although the fact does not hold it: that a read was stale, or
+//! why a request, a connection or a session ended.
 
+use super::news::Detail;
 use super::{MAX_SEARCHED, Outcomes, Scene};
 use crate::check::{Call, Verdict};
 use crate::client::{Client, ClientFact, ConnectionEnd};
-use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::ids::{ClientId, Endpoint, ServerId, SessionId, Zxid};
+use crate::raft::{CampaignFact, ElectionReason, RaftFact};
 use crate::server::ServerFact;
-use crate::sim::{Fact, Node, Record, World, WorldFact};
-use crate::view::News;
-use crate::view::circumstance::{Circumstance, Session, blames_leader};
-use crate::view::news::Detail;
-use crate::zookeeper::{ErrorCode, Request};
+use crate::sim::{Abandonment, Fact, LinkSettings, Node, Record, World, WorldFact};
+use crate::time::Time;
+use crate::zab::{SyncPlan, ZabFact};
+use crate::zookeeper::{ErrorCode, Request, Version};
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) enum Circumstance {
+    /// The session that a server finds silent, or ends.
+    Session(Session),
+    /// A command has made the election timer run out, so no leader is silent.
+    ForcedTimeout,
+    /// The version that a write has asked for, and the version that it has found.
+    Conflict(Version, Version),
+    /// The settings of a link after a change, and the run's usual settings.
+    Link(LinkSettings, LinkSettings),
+    /// The library reports CONNECTIONLOSS in each of the next four cases. Here the request may have been sent.
+    ConnectionBroke,
+    NeverConnected,
+    ClosedUnconnected,
+    Moved(ServerId, ServerId),
+    /// A server also answers "expired" to a wrong password, and for a session that another client has closed.
+    EndedByLeader,
+    /// The server of a stale read, and the client and the label of the request whose answer was newer.
+    Stale(ServerId, ClientId, String),
+    /// The server of a connection, and the fact that has closed the connection.
+    Closed(ServerId, Fact),
+    /// After a watch event, another watch may still tell the client of the next change.
+    StillWatching,
+    /// A packet between servers has waited for its link in vain.
+    Abandoned(Abandonment),
+    /// A SNAP or TRUNC costs this learner its transactions from the first zxid to the second.
+    Loses(ServerId, Zxid, Zxid),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Session {
+    pub(crate) id: SessionId,
+    /// A client that gave up while it connected has never learnt of its session.
+    pub(crate) owner: Option<ClientId>,
+    /// Whether the owner has been started again without this session.
+    pub(crate) is_former: bool,
+    pub(crate) has_ephemerals: bool,
+}
+
+impl Session {
+    /// The session that a server finds silent, or ends.
+    pub(crate) const fn ended_by(fact: &Fact) -> Option<SessionId> {
+        use ServerFact::{SessionExpired, SessionSilent};
+        match fact {
+            Fact::Server(SessionSilent { session } | SessionExpired { session }) => Some(*session),
+            _ => None,
+        }
+    }
+
+    /// The client that has connected with a session in one of the `records`.
+    pub(crate) fn owner_among<'a>(
+        id: SessionId,
+        mut records: impl Iterator<Item = &'a Record>,
+    ) -> Option<ClientId> {
+        records.find_map(|record| match (&record.fact, record.who?) {
+            (Fact::Client(ClientFact::Connected { session, .. }), Endpoint::Client(client)) => {
+                (*session == id).then_some(client)
+            }
+            _ => None,
+        })
+    }
+}
+
+/// Whether a candidate gives a silent leader as its reason.
+const fn blames_leader(fact: &Fact) -> bool {
+    matches!(
+        fact,
+        Fact::Raft(
+            RaftFact::StoodForElection {
+                reason: ElectionReason::SilentLeader { .. },
+                ..
+            } | RaftFact::Campaign(CampaignFact::AsksForPreVotes {
+                reason: ElectionReason::SilentLeader { .. },
+                ..
+            })
+        )
+    )
+}
+
+impl Circumstance {
+    /// The circumstances that a world still shows shortly after a record.
+    pub(crate) fn in_world(world: &World, record: &Record) -> Option<Self> {
+        if let Fact::World(WorldFact::MessageDied { message, .. }) = record.fact {
+            let (abandoned, cause) = world.past.abandoned.filter(|_| cfg!(feature = "zab"))?;
+            return (abandoned == message).then_some(Self::Abandoned(cause));
+        }
+        match (&record.fact, record.who?) {
+            (
+                Fact::Zab(ZabFact::SyncChosen {
+                    learner,
+                    plan: SyncPlan::Snap { .. } | SyncPlan::Trunc { .. },
+                    ..
+                }),
+                Endpoint::Server(leader),
+            ) if cfg!(feature = "zab") => Self::of_sync(world, leader, *learner),
+            (fact, _) if let Some(id) = Session::ended_by(fact) => Some(Self::Session(Session {
+                id,
+                owner: world.clients_by_session().get(&id).copied(),
+                is_former: false,
+                has_ephemerals: world.past.silent_owners.contains(&id),
+            })),
+            (
+                Fact::Client(ClientFact::Answered { number, reply, .. }),
+                Endpoint::Client(client),
+            ) if ErrorCode::reported(reply) == Some(ErrorCode::BadVersion) => {
+                let (asked, found) = world.conflict(client, *number, Time::ZERO..=record.time)?;
+                Some(Self::Conflict(asked, found))
+            }
+            (fact, _) if blames_leader(fact) => {
+                let command = world.forced_timeout?;
+                (command == record.event || Some(command) == record.cause)
+                    .then_some(Self::ForcedTimeout)
+            }
+            _ => None,
+        }
+    }
+
+    /// The end of a learner's log that its leader's history lacks. That end lies within one epoch, because an epoch has
+    /// transactions only once all earlier ones in the log are committed (Zab §4, Phase 2).
+    fn of_sync(world: &World, leader: ServerId, learner: ServerId) -> Option<Self> {
+        let last = world.zab_log(learner)?.last();
+        let kept = world.zab_log(leader)?.last_where(|zxid| zxid <= last);
+        let first = Zxid::of_number(kept.max(Zxid::new(last.epoch(), 0)).number() + 1);
+        // A leader sends its own proposals again, even those that its log does not have yet.
+        let is_earlier = u64::from(last.epoch()) < world.outline(leader)?.accepted;
+        (is_earlier && first <= last).then_some(Self::Loses(learner, first, last))
+    }
+}
 
 impl Outcomes {
-    pub(crate) fn note_circumstance(&mut self, scene: &Scene<'_>, record: &Record) {
+    pub(super) fn note_circumstance(&mut self, scene: &Scene<'_>, record: &Record) {
         let shown = Circumstance::in_world(scene.world, record);
         let found = match (shown, &record.fact, record.who) {
             (Some(Circumstance::Session(session)), ..) => Some(Circumstance::Session(
@@ -20,7 +151,7 @@ impl Outcomes {
             )),
             (Some(shown), ..) => Some(shown),
             (_, Fact::Client(fact), Some(Endpoint::Client(client))) => {
-                self.of_client(scene, record, fact, client)
+                Self::of_client(scene, record, fact, client)
             }
             (_, Fact::World(WorldFact::LinkChanged { link }), _) => of_link(scene.world, *link),
             // A world remembers only the latest command that has set a timer.
@@ -51,13 +182,7 @@ impl Outcomes {
         let earlier = || scene.moments.until(record.event).take(MAX_SEARCHED);
         if session.owner.is_none() {
             session.is_former = true;
-            session.owner = earlier().find_map(|earlier| match (&earlier.fact, earlier.who?) {
-                (
-                    Fact::Client(ClientFact::Connected { session: id, .. }),
-                    Endpoint::Client(client),
-                ) if *id == session.id => Some(client),
-                _ => None,
-            });
+            session.owner = Session::owner_among(session.id, earlier());
         }
         // Every server applies the end, and applies it again after a restart.
         let proposal = Fact::Server(ServerFact::SessionSilent {
@@ -69,14 +194,12 @@ impl Outcomes {
                 .take_while(|earlier| earlier.fact != record.fact)
                 .any(|earlier| earlier.fact == proposal)
         {
-            self.incidents
-                .push(record.event, News::new(record, Detail::Expired(session)));
+            self.note_incident(record, Detail::Expired(session));
         }
         session
     }
 
     fn of_client(
-        &self,
         scene: &Scene<'_>,
         record: &Record,
         fact: &ClientFact,
@@ -92,13 +215,11 @@ impl Outcomes {
                 request: Some(request),
                 ..
             } if !request.is_replicated() => {
-                let mut ended = self.requests.of(record.event);
-                let own = ended
-                    .find(|ended| (ended.client, ended.operation.number) == (client, *number))?;
-                let Verdict::Stale { misses } = own.verdict? else {
+                let operation = scene.world.client(client)?.process().operation(*number)?;
+                let call = scene.history.find(client, operation.invoked, *number)?;
+                let Verdict::Stale { misses } = call.verdict else {
                     return None;
                 };
-                let call = scene.history.find(client, own.operation.invoked, *number)?;
                 let newer = scene
                     .history
                     .call(misses)

@@ -2,42 +2,63 @@
 
 use std::mem::discriminant;
 
+use super::news::{Deadlock, Detail, EpochEnd, Objection};
 use super::{MAX_SEARCHED, Outcomes, Scene};
-use crate::ids::{Endpoint, ServerId};
+use crate::ids::{Endpoint, EventId, ServerId};
 use crate::raft::{
     CampaignFact, ElectionReason, RaftFact, Role, StepDownReason, Term, VoteRefusal,
 };
 use crate::sim::{Fact, MAX_SERVERS, Node, Record};
 use crate::sorting::SharedSort;
 use crate::view::NewsKind;
-use crate::view::news::{Deadlock, Detail, EpochEnd, Objection};
 use crate::zab::{LookingReason, ZabFact};
 
 /// One candidate's request for votes or pre-votes.
-#[derive(Clone, Copy, PartialEq, Eq)]
-struct Campaign {
-    candidate: ServerId,
-    term: Term,
-    is_pre_vote: bool,
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Campaign {
+    pub(crate) candidate: ServerId,
+    pub(crate) term: Term,
+    pub(crate) is_pre_vote: bool,
 }
 
 impl Campaign {
-    fn begun_by(record: &Record) -> Option<Self> {
-        let (term, is_pre_vote) = match record.fact {
-            Fact::Raft(RaftFact::StoodForElection { term, .. }) => (term, false),
-            Fact::Raft(RaftFact::Campaign(CampaignFact::AsksForPreVotes { term, .. })) => {
-                (term, true)
-            }
-            _ => return None,
-        };
-        let Endpoint::Server(candidate) = record.who? else {
-            return None;
-        };
-        Some(Self {
+    const fn new(candidate: ServerId, term: Term, is_pre_vote: bool) -> Self {
+        Self {
             candidate,
             term,
             is_pre_vote,
-        })
+        }
+    }
+
+    fn begun_by(record: &Record) -> Option<Self> {
+        let (Fact::Raft(fact), Endpoint::Server(candidate)) = (&record.fact, record.who?) else {
+            return None;
+        };
+        match *fact {
+            RaftFact::StoodForElection { term, .. } => Some(Self::new(candidate, term, false)),
+            RaftFact::Campaign(CampaignFact::AsksForPreVotes { term, .. }) => {
+                Some(Self::new(candidate, term, true))
+            }
+            _ => None,
+        }
+    }
+
+    /// The campaign that a candidate gives up for a winner, and that winner.
+    pub(crate) fn lost_by(record: &Record) -> Option<(Self, ServerId)> {
+        if let Fact::Raft(RaftFact::SteppedDown { role, reason, .. }) = record.fact
+            && let (Role::Candidate, StepDownReason::LeaderElected { leader, term }) =
+                (role, reason)
+            && let Endpoint::Server(loser) = record.who?
+        {
+            return Some((Self::new(loser, term, false), leader));
+        }
+        None
+    }
+
+    /// The voter that refuses it with a key moment. Only refusals for a log are key moments.
+    pub(crate) fn refuser(self, moment: &Record) -> Option<Endpoint> {
+        let is_refusal = matches!(moment.fact, Fact::Raft(RaftFact::VoteDenied { to, term, .. }) if (to, term) == (self.candidate, self.term));
+        moment.who.filter(|_| is_refusal)
     }
 
     /// The campaign that a voter refuses, and its objection.
@@ -56,14 +77,7 @@ impl Campaign {
             VoteRefusal::StaleTerm { mine } if mine > term => Objection::TermOver,
             _ => return None,
         };
-        Some((
-            Self {
-                candidate,
-                term,
-                is_pre_vote,
-            },
-            objection,
-        ))
+        Some((Self::new(candidate, term, is_pre_vote), objection))
     }
 
     /// The latest campaigns before the new records, newest first.
@@ -84,12 +98,7 @@ impl Campaign {
             let (_, objection) = Self::refused_by(record).filter(|(own, _)| *own == self)?;
             Some((objection, record.who?))
         });
-        let mut voters: Vec<_> = refusals.collect();
-        // A voter that is asked again may object for another reason.
-        voters.shared_sort_by_key(|(objection, voter)| (*voter, *objection));
-        voters.dedup_by_key(|(_, voter)| *voter);
-        voters.shared_sort();
-        voters
+        Objection::one_each(refusals.collect())
     }
 
     /// Whether the candidate still campaigns, but cannot win without these voters.
@@ -112,7 +121,7 @@ impl Campaign {
 }
 
 impl Outcomes {
-    pub(crate) fn election_outcome(
+    pub(super) fn election_outcome(
         &self,
         scene: &Scene<'_>,
         record: &Record,
@@ -170,13 +179,15 @@ impl Outcomes {
         campaign: Campaign,
         voters: &[(Objection, Endpoint)],
     ) -> bool {
-        let mut earlier = scene
-            .last_act
-            .into_iter()
-            .flat_map(|act| self.incidents.until(act));
-        voters.first().is_some_and(|(objection, _)| {
-*objection == Objection::LogBehind || earlier.find(|news| news.kind == NewsKind::Elected).is_some_and(|news| matches!(news.detail, Detail::Elected(won) if won >= campaign.term.number()))
-})
+        let mut earlier = (scene.last_act.into_iter()).flat_map(|act| self.incidents.until(act));
+        let mut is_decided = || {
+            let victory = earlier.find(|news| news.kind() == NewsKind::Elected);
+            victory.is_some_and(
+                |news| matches!(news.detail, Detail::Elected(won) if won >= campaign.term.number()),
+            )
+        };
+        (voters.first())
+            .is_some_and(|(objection, _)| *objection == Objection::LogBehind || is_decided())
     }
 
     fn refusal(
@@ -185,46 +196,20 @@ impl Outcomes {
         campaign: Campaign,
         voters: Vec<(Objection, Endpoint)>,
     ) -> Option<Detail> {
-        let Campaign {
-            candidate,
-            term,
-            is_pre_vote,
-        } = campaign;
-        let is_repeat = self.fresh(scene).any(|news| matches!(news.detail, Detail::Refused { candidate: own, .. } if own == candidate));
-        let is_told =
-            is_repeat || !is_pre_vote && self.is_refused(candidate, term, scene.world.event());
-        (!is_told).then_some(Detail::Refused {
-            candidate,
-            term,
-            is_pre_vote,
-            voters,
-        })
+        let is_repeat = self.fresh(scene).any(|news| matches!(news.detail, Detail::Refused(own, _) if own.candidate == campaign.candidate));
+        let is_told = !campaign.is_pre_vote && self.is_refused(campaign, scene.world.event());
+        (!is_repeat && !is_told).then_some(Detail::Refused(campaign, voters))
     }
 
-    /// Whether the refusal of a candidate in a term is among the latest news at `event`.
-    pub(crate) fn is_refused(
-        &self,
-        server: ServerId,
-        lost: Term,
-        event: crate::ids::EventId,
-    ) -> bool {
-        let mut latest = self
-            .incidents
-            .until(event)
-            .take(2 * usize::from(MAX_SERVERS));
-        latest.any(|news| {
-            matches!(news.detail, Detail::Refused { candidate, term, is_pre_vote: false, .. } if (candidate, term) == (server, lost))
-        })
+    /// Whether the refusal of a campaign is among the latest incidents at `event`.
+    pub(crate) fn is_refused(&self, campaign: Campaign, event: EventId) -> bool {
+        let mut latest = (self.incidents.until(event)).take(2 * usize::from(MAX_SERVERS));
+        latest.any(|news| matches!(news.detail, Detail::Refused(own, _) if own == campaign))
     }
 
     /// An election has ended without a leader once its last candidate gives up.
     fn deadlock(&self, scene: &Scene<'_>, campaign: Campaign) -> Option<Detail> {
-        let (
-            world,
-            Campaign {
-                candidate, term, ..
-            },
-        ) = (scene.world, campaign);
+        let (world, candidate, term) = (scene.world, campaign.candidate, campaign.term);
         let replicas = || {
             world
                 .nodes()
@@ -296,7 +281,7 @@ impl Outcomes {
             Detail::EpochEnded(own, ..) => own == leader,
             // A follower that notices only after the next election has no news.
             _ => {
-                news.kind == NewsKind::Elected
+                news.kind() == NewsKind::Elected
                     && (leader != server || news.record.who == Some(leader.into()))
             }
         })?;

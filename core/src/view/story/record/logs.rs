@@ -1,17 +1,17 @@
 //! How a follower's log comes to match its leader's: by deletions and repairs.
 
+use super::news::{Cut, Detail, Method};
 use super::{Outcomes, Scene};
 use crate::ids::{Endpoint, ServerId};
 use crate::raft::{AppendRefusal, RaftFact, SnapshotFact};
 use crate::sim::fate::Decision;
 use crate::sim::{DirectWrite, Fact, MAX_SERVERS, Record, World};
 use crate::view::NewsKind;
-use crate::view::news::{Cut, Detail, Method};
 use crate::zab::{SyncMode, SyncPlan, ZabFact};
 
 /// The end of a Zab follower's log that its leader's log lacks. It is empty if `kept` is `last`.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Stray {
+pub(super) struct Stray {
     server: ServerId,
     kept: u64,
     last: u64,
@@ -32,7 +32,7 @@ impl Stray {
 }
 
 impl Outcomes {
-    pub(crate) fn note_rejection(&mut self, scene: &Scene<'_>, record: &Record) {
+    pub(super) fn note_rejection(&mut self, scene: &Scene<'_>, record: &Record) {
         if let Fact::Raft(RaftFact::AppendRejected { refusal, .. }) = record.fact
             && !matches!(refusal, AppendRefusal::StaleTerm { .. })
             && !scene.world.settings().raft.algorithm.fast_backtracking
@@ -42,7 +42,7 @@ impl Outcomes {
     }
 
     /// `dropped` are the uncommitted direct writes that have just left a server's log.
-    pub(crate) fn log_outcome(
+    pub(super) fn log_outcome(
         &mut self,
         scene: &Scene<'_>,
         record: &Record,
@@ -77,13 +77,8 @@ impl Outcomes {
             Fact::Raft(RaftFact::Truncated { from, through, .. }) => {
                 return cut(Method::AppendEntries, from.number() - 1, through.number());
             }
-            Fact::Raft(RaftFact::Snapshot(SnapshotFact::Installed { from, .. })) => {
-                Detail::Snapshot(from)
-            }
-            Fact::Diagnosis(ref finding) => {
-                let (leader, first, last) = finding.caught_up()?;
-                Detail::Entries(leader, first.number(), last.number())
-            }
+            Fact::Raft(RaftFact::Snapshot(SnapshotFact::Installed { .. })) => Detail::Repaired,
+            Fact::Diagnosis(ref finding) if finding.is_catch_up() => Detail::Repaired,
             _ if !cfg!(feature = "zab") => return None,
             Fact::Zab(ZabFact::Truncated { to, from }) => {
                 return cut(Method::Trunc, to.number(), from.number());
@@ -121,7 +116,7 @@ impl Outcomes {
         // The leader's entries take the place of the deleted ones, and the deletion stays the news.
         let mut fresh = self.fresh(scene);
         let has_deleted =
-            fresh.any(|news| news.kind == NewsKind::Deleted && news.record.who == record.who);
+            fresh.any(|news| news.kind() == NewsKind::Deleted && news.record.who == record.who);
         (!has_deleted).then_some(repair)
     }
 }

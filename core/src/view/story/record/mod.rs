@@ -1,85 +1,80 @@
-//! The record of outcomes: what has come of each request and incident of a branch.
+//! The record that the story is told from: the latest records of a branch, its key moments, and its outcomes.
 //!
-//! Every entry is typed, is written right after its event, and never changes. The story, the headline and the marks
-//! in the logs read it, so they agree with each other, and a later state of the world cannot change their words.
+//! An outcome says what has come of a write, a request, an election or a log. It is typed, is noted right after its event,
+//! and never changes. The rows, the headline and the marks in the logs read it, so they agree with each other, and a later
+//! state of the world cannot change their words.
 
 mod circumstances;
 mod elections;
-pub(crate) mod journal;
 mod logs;
 pub(crate) mod moments;
 pub(crate) mod news;
 mod requests;
+mod timeline;
 mod writes;
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::check::History;
-use crate::ids::{Endpoint, EventId};
+use crate::ids::{ClientId, Endpoint, EventId, ServerId};
 use crate::sim::{Record, World};
-use crate::view::circumstance::Circumstance;
-use crate::view::{News, NewsKind};
-use journal::Journal;
-use moments::{MAX_KEY_MOMENTS, Moments};
-pub(crate) use requests::EndedRequest;
+use news::{Detail, Incident};
+use timeline::Timeline;
 
-/// A list keeps so many entries. An outcome has at least two key moments as a rule, so the story is thinned first.
-const MAX_ENTRIES: usize = MAX_KEY_MOMENTS / 2;
+pub(crate) use circumstances::{Circumstance, Session};
+pub(crate) use elections::Campaign;
+pub(crate) use moments::Moments;
+pub(crate) use requests::ClientRequest;
+pub(crate) use timeline::Journal;
+pub(crate) use writes::{Confirmation, Fate, Loss, Writes};
+
 /// A search for the beginning of an incident reads so many earlier records or entries.
-const MAX_SEARCHED: usize = 2_000;
+pub(super) const MAX_SEARCHED: usize = 2_000;
 /// Only episodes read the outcomes of writes, elections and logs, so the small module leaves them out.
 const HAS_EPISODES: bool = cfg!(any(feature = "zab", not(feature = "_figure")));
 
-/// Entries in the order of their events. Branches share the entries of their common past.
-#[derive(Clone, Debug)]
-pub(crate) struct Timeline<T>(VecDeque<(EventId, Arc<T>)>);
-
-impl<T> Default for Timeline<T> {
-    fn default() -> Self {
-        Self(VecDeque::new())
-    }
+/// Where a command lies in its run, and who gave it.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Execution {
+    /// The number of moves before it.
+    pub(crate) moves: u64,
+    /// The last event before it, and its own last event.
+    pub(crate) before: EventId,
+    pub(crate) last: EventId,
+    pub(crate) is_readers: bool,
+    /// Whether it is one act with the command before it.
+    pub(crate) continues: bool,
+    /// The leader and the number of servers before it.
+    pub(crate) leader: Option<ServerId>,
+    pub(crate) servers: u16,
+    /// The client and the number of the operation that it has asked for.
+    pub(crate) operation: Option<(ClientId, u64)>,
+    /// Whether that client was paused, so that the operation begins later.
+    pub(crate) is_delayed: bool,
 }
 
-impl<T> Timeline<T> {
-    fn push(&mut self, event: EventId, entry: T) {
-        if self.0.len() == MAX_ENTRIES {
-            self.0.pop_front();
-        }
-        self.0.push_back((event, Arc::new(entry)));
+impl Execution {
+    pub(crate) fn covers(&self, event: EventId) -> bool {
+        self.before < event && event <= self.last
     }
 
-    fn end_of(&self, event: EventId) -> usize {
-        self.0.partition_point(|(own, _)| *own <= event)
-    }
-
-    /// The entries up to and with those of `event`, newest first.
-    pub(crate) fn until(&self, event: EventId) -> impl Iterator<Item = &T> {
-        self.0
-            .range(..self.end_of(event))
-            .rev()
-            .map(|(_, entry)| &**entry)
-    }
-
-    /// The entries of one event.
-    pub(crate) fn of(&self, event: EventId) -> impl Iterator<Item = &T> {
-        let earlier = self.0.range(..self.end_of(event)).rev();
-        earlier.map_while(move |(own, entry)| (*own == event).then_some(&**entry))
-    }
-
-    fn up_to(&self, event: EventId) -> Self {
-        Self(self.0.range(..self.end_of(event)).cloned().collect())
+    /// The place of the command that has caused `event`.
+    pub(crate) fn place_of(all: &[Self], event: EventId) -> Option<usize> {
+        let place = all.partition_point(|execution| execution.last < event);
+        all.get(place)?.covers(event).then_some(place)
     }
 }
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Outcomes {
-    pub(crate) incidents: Timeline<News>,
-    pub(crate) requests: Timeline<EndedRequest>,
-    pub(crate) writes: writes::Writes,
+    pub(crate) incidents: Timeline<Arc<Incident>>,
+    pub(crate) requests: Timeline<Arc<ClientRequest>>,
+    /// Under a service: no answer so far has shown a newer revision.
+    newest_revision: u64,
+    pub(crate) writes: Writes,
     /// Without fast backtracking: the messages that have failed a follower's consistency check.
-    pub(crate) rejections: Timeline<Record>,
-    circumstances: Timeline<(Record, Circumstance)>,
+    pub(crate) rejections: Timeline<Arc<Record>>,
+    circumstances: Timeline<Arc<(Record, Circumstance)>>,
     /// Under Zab: the entries that a follower will drop when it saves the snapshot that it has just received.
     strays: Timeline<logs::Stray>,
 }
@@ -129,25 +124,34 @@ impl Outcomes {
                     .election_outcome(scene, record, server)
                     .or_else(|| self.log_outcome(scene, record, server, &dropped))
             {
-                self.incidents.push(record.event, News::new(record, detail));
+                self.note_incident(record, detail);
             }
         }
     }
 
+    fn note_incident(&mut self, record: &Record, detail: Detail) {
+        let (event, record) = (record.event, record.clone());
+        self.incidents.push(event, Incident { record, detail });
+    }
+
+    /// The incident that has come about with a record.
+    pub(crate) fn incident(&self, record: &Record) -> Option<&Incident> {
+        let mut noted = self.incidents.of(record.event).map(Arc::as_ref);
+        noted.find(|incident| is_same(&incident.record, record))
+    }
+
     /// The news since the latest command or victory, newest first. An outcome that repeats in that time is told once.
-    fn fresh(&self, scene: &Scene<'_>) -> impl Iterator<Item = &News> {
+    fn fresh(&self, scene: &Scene<'_>) -> impl Iterator<Item = &Arc<Incident>> {
         let last_act = scene.last_act;
         let latest = self.incidents.until(scene.world.event()).take(MAX_SEARCHED);
         latest.take_while(move |news| {
-            Some(news.record.event) > last_act && news.kind != NewsKind::Elected
+            Some(news.record.event) > last_act && !matches!(news.detail, Detail::Elected(_))
         })
     }
 
     pub(crate) fn circumstance(&self, record: &Record) -> Option<&Circumstance> {
-        // A traced replay gives the same record a more exact cause.
         let mut noted = self.circumstances.of(record.event);
-        let own = noted.find(|(own, _)| own.who == record.who && own.fact == record.fact);
-        own.map(|(_, circumstance)| circumstance)
+        Some(&noted.find(|noted| is_same(&noted.0, record))?.1)
     }
 
     /// The record as it was when `event` had happened.
@@ -155,10 +159,16 @@ impl Outcomes {
         Self {
             incidents: self.incidents.up_to(event),
             requests: self.requests.up_to(event),
+            newest_revision: self.newest_revision,
             writes: self.writes.up_to(event),
             rejections: self.rejections.up_to(event),
             circumstances: self.circumstances.up_to(event),
             strays: self.strays.up_to(event),
         }
     }
+}
+
+/// Compares two records of one event. A traced replay gives the same record a more exact cause.
+fn is_same(one: &Record, other: &Record) -> bool {
+    one.who == other.who && one.fact == other.fact
 }

@@ -1,15 +1,15 @@
 //! The key moments of a branch from its beginning. The journal forgets after some minutes, and these stay.
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
+use super::timeline::Timeline;
 use crate::client::ClientFact;
 use crate::explain::{Explain, Weight};
 use crate::gist::FactKind;
 use crate::ids::EventId;
 use crate::sim::{Fact, Record};
 use crate::time::{Duration, Time};
-use crate::view::is_heard;
+use crate::view::story::rows::is_heard;
 
 /// The most records of servers and clients that a branch keeps for its story. Acts are kept besides, all of them.
 pub const MAX_KEY_MOMENTS: usize = 50_000;
@@ -23,7 +23,7 @@ const MAX_SPANS: usize = 256;
 /// Records in the order of their events. Branches share the records of their common past.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Moments {
-    records: VecDeque<Arc<Record>>,
+    records: Timeline<Arc<Record>, { usize::MAX }>,
     /// How many of the records are acts.
     acts: usize,
     /// The time of the latest record that was dropped.
@@ -52,8 +52,8 @@ impl Moments {
         // A call shows that its client may have set a watch again.
         if is_key || matches!(record.fact, Fact::Client(ClientFact::Invoked { .. })) {
             self.acts += usize::from(is_act(record));
-            self.records.push_back(Arc::new(record.clone()));
-            if self.records.len() > MAX_KEY_MOMENTS + self.acts {
+            self.records.push(record.event, record.clone());
+            if self.records.entries.len() > MAX_KEY_MOMENTS + self.acts {
                 self.thin();
             }
         }
@@ -63,8 +63,8 @@ impl Moments {
     /// Keeps an earlier record that a key moment refers to.
     pub(crate) fn insert(&mut self, record: &Record) {
         if self.of(record.event).all(|known| known != record) {
-            let place = self.end_of(record.event);
-            self.records.insert(place, Arc::new(record.clone()));
+            let place = self.records.end_of(record.event);
+            (self.records.entries).insert(place, (record.event, Arc::new(record.clone())));
         }
     }
 
@@ -84,10 +84,13 @@ impl Moments {
     /// Drops a quarter of the limit: the oldest commits and campaigns if there are so many, and else the oldest records.
     fn thin(&mut self) {
         let mut left = MAX_KEY_MOMENTS / 4;
-        let repetitive = self.records.iter().filter(|record| is_repetitive(record));
+        let repetitive = self
+            .records
+            .after(None)
+            .filter(|record| is_repetitive(record));
         let spares_others = repetitive.count() >= left;
         let mut until = self.thinned_until;
-        self.records.retain(|record| {
+        self.records.entries.retain(|(_, record)| {
             let goes = left > 0 && !is_act(record) && (!spares_others || is_repetitive(record));
             if goes {
                 left -= 1;
@@ -98,21 +101,14 @@ impl Moments {
         self.thinned_until = until;
     }
 
-    fn end_of(&self, event: EventId) -> usize {
-        self.records.partition_point(|record| record.event <= event)
-    }
-
     /// The records up to and with those of `event`, newest first.
     pub(crate) fn until(&self, event: EventId) -> impl Iterator<Item = &Record> + Clone {
-        let records = self.records.range(..self.end_of(event));
-        records.rev().map(Arc::as_ref)
+        self.records.until(event).map(Arc::as_ref)
     }
 
     /// The records of one event.
     pub(crate) fn of(&self, event: EventId) -> impl Iterator<Item = &Record> {
-        let first = self.records.partition_point(|record| record.event < event);
-        let records = self.records.range(first..self.end_of(event));
-        records.map(Arc::as_ref)
+        self.records.of(event).map(Arc::as_ref)
     }
 
     pub(crate) const fn thinned_until(&self) -> Option<Time> {
@@ -125,10 +121,10 @@ impl Moments {
 
     /// The key moments as they were at `now`, when `event` had happened.
     pub(crate) fn up_to(&self, event: EventId, now: Time) -> Self {
-        let records: VecDeque<_> = self.records.range(..self.end_of(event)).cloned().collect();
+        let records = self.records.up_to(event);
         let spans = self.spans.iter().filter(|(first, _)| *first <= now);
         Self {
-            acts: records.iter().filter(|record| is_act(record)).count(),
+            acts: records.after(None).filter(|record| is_act(record)).count(),
             records,
             thinned_until: self.thinned_until.map(|time| time.min(now)),
             spans: spans.map(|&(first, last)| (first, last.min(now))).collect(),
@@ -149,7 +145,7 @@ mod tests {
         player.tell_after(None, |record| told.push(record.clone()));
         let of_kind = |kind| told.iter().find(|record| record.fact.gist().kind == kind);
         let count = |moments: &Moments, kind| {
-            let records = moments.records.iter();
+            let records = moments.records.after(None);
             records
                 .filter(|record| record.fact.gist().kind == kind)
                 .count()
@@ -171,6 +167,6 @@ mod tests {
             moments.hear(of_kind(FactKind::Victory).unwrap());
         }
         assert_eq!(count(&moments, FactKind::Act), acts);
-        assert!(moments.records.len() <= MAX_KEY_MOMENTS + moments.acts);
+        assert!(moments.records.entries.len() <= MAX_KEY_MOMENTS + moments.acts);
     }
 }

@@ -8,19 +8,70 @@ use crate::raft::{RaftFact, SnapshotFact, Variant};
 use crate::sim::fate::Decision;
 use crate::sim::{DirectWrite, Fact, Node, Record, World, WorldFact};
 use crate::sorting::SharedSort;
-use crate::view::causes::Naming;
-use crate::view::direct::{Confirmation, Loss, WriteEnd};
+use crate::time::Time;
 use crate::zab::ZabFact;
+
+/// What has come of a direct write.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) enum Fate {
+    Unsent,
+    /// These servers have it, and it may still be committed.
+    Open(Vec<Endpoint>),
+    /// A snapshot hides whether it was committed.
+    Hidden,
+    Committed(Confirmation),
+    /// The reason, the servers that still have it, and the server that has deleted the last copy.
+    Lost(Loss, Vec<Endpoint>, Option<Endpoint>),
+}
+
+impl Fate {
+    /// Whether two writes in a row are told together.
+    pub(crate) fn is_like(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Committed(_), Self::Committed(_)) => true,
+            (Self::Lost(loss, holders, _), Self::Lost(own, same, _)) => {
+                (loss, holders) == (own, same)
+            }
+            _ => self == other,
+        }
+    }
+}
+
+/// What a leader has committed a write by.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Confirmation {
+    Counted {
+        count: usize,
+        voters: usize,
+        do_all_vote: bool,
+    },
+    /// The leader is the only voter, the members are changing, a variant miscounts, or the run has no record.
+    Uncounted,
+    /// This new leader of Zab has committed its whole history.
+    Inherited(ServerId),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Loss {
+    /// This server took the write when its successor had already gone on.
+    Late(ServerId),
+    Overruled {
+        leader: ServerId,
+        had_majority: bool,
+    },
+    /// The run has no record of the moment, as for a write of a given log.
+    Unrecorded,
+}
 
 /// How far a write had come after an event.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Stage {
+struct Stage {
     holders: Vec<ServerId>,
     /// Whether a majority has ever had it at one time.
     had_majority: bool,
-    /// Its outcome, and the record at which that came about.
-    pub(crate) end: Option<(Record, WriteEnd)>,
-    pub(crate) is_final: bool,
+    /// Its outcome, and when that came about.
+    end: Option<(Fate, Time)>,
+    is_final: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -31,24 +82,35 @@ pub(crate) struct Writes {
     open: Vec<usize>,
     /// How many of the world's decisions the stages have taken in.
     decisions: usize,
-    /// The events at which a write has got a new outcome.
-    ends: Timeline<()>,
 }
 
 impl Writes {
-    pub(crate) fn stage(&self, write: &DirectWrite, event: EventId) -> Option<&Stage> {
-        self.stages
-            .get(write.number as usize - 1)?
-            .until(event)
-            .next()
-    }
-
-    pub(crate) fn has_news_at(&self, event: EventId) -> bool {
-        self.ends.of(event).next().is_some()
+    /// The fate of a write in `world`, and when it was committed or lost. Only the holders come from the present logs.
+    pub(crate) fn fate(&self, world: &World, write: &DirectWrite) -> (Fate, Option<Time>) {
+        use Decision::{Committed, Hidden, Overruled};
+        let stages = self.stages.get(write.number as usize - 1);
+        let stage = stages.and_then(|stages| stages.until(world.event()).next());
+        let (end, time) = stage.and_then(|stage| stage.end.clone()).unzip();
+        let is_gone = stage.is_some_and(|stage| stage.is_final) && write.committed.is_none();
+        let all: Vec<_> = holders(world, write).map(Endpoint::from).collect();
+        let hides = |node: &Node| write.entry.is_in_log(world, node.id()).is_none();
+        let may_return = world.may_commit_overruled() && !all.is_empty();
+        match (write.decision, end) {
+            (_, Some(end @ Fate::Lost(..))) if is_gone => (end, time),
+            (Some(Committed), Some(end @ Fate::Committed(_))) => (end, time),
+            (Some(Committed), _) => (Fate::Committed(Confirmation::Uncounted), None),
+            (Some(Hidden), _) => (Fate::Hidden, None),
+            (Some(Overruled), _) if may_return => (Fate::Open(all), None),
+            (Some(Overruled), Some(Fate::Lost(loss, _, by))) => (Fate::Lost(loss, all, by), time),
+            (Some(Overruled), _) => (Fate::Lost(Loss::Unrecorded, all, None), None),
+            (None, _) if world.is_unsent(write) => (Fate::Unsent, None),
+            (None, _) if all.is_empty() && world.nodes().iter().any(hides) => (Fate::Hidden, None),
+            (None, _) => (Fate::Open(all), None),
+        }
     }
 
     /// Returns the uncommitted writes that have just left a log, each with the server.
-    pub(crate) fn hear<'a>(&mut self, scene: &Scene<'a>) -> Vec<(ServerId, &'a DirectWrite)> {
+    pub(super) fn hear<'a>(&mut self, scene: &Scene<'a>) -> Vec<(ServerId, &'a DirectWrite)> {
         let (writes, event) = (scene.world.direct_writes(), scene.world.event());
         let mut dropped = Vec::new();
         if writes.is_empty() {
@@ -97,9 +159,6 @@ impl Writes {
                 .iter()
                 .filter(|holder| !stage.holders.contains(holder));
             dropped.extend(left.map(|holder| (*holder, write)));
-            if stage.end != before.end {
-                self.ends.push(event, ());
-            }
             if stage != before {
                 stages.push(event, stage);
             }
@@ -107,16 +166,23 @@ impl Writes {
         dropped
     }
 
-    pub(crate) fn up_to(&self, event: EventId) -> Self {
+    pub(super) fn up_to(&self, event: EventId) -> Self {
         let stages = self.stages.iter().map(|stages| stages.up_to(event));
-        let stages: Vec<_> = stages.take_while(|stages| !stages.0.is_empty()).collect();
+        let stages: Vec<_> = stages
+            .take_while(|stages| !stages.entries.is_empty())
+            .collect();
         Self {
-            ends: self.ends.up_to(event),
             open: (0..stages.len()).collect(),
             decisions: 0,
             stages,
         }
     }
+}
+
+/// The servers whose logs have a write.
+fn holders(world: &World, write: &DirectWrite) -> impl Iterator<Item = ServerId> {
+    let servers = world.nodes().iter().map(Node::id);
+    servers.filter(|id| write.entry.is_in_log(world, *id) == Some(true))
 }
 
 /// Whether a fact may change a log at positions that it does not name.
@@ -145,9 +211,7 @@ impl Stage {
     fn next(&self, scene: &Scene<'_>, commits: &[(u64, &Record)], write: &DirectWrite) -> Self {
         let world = scene.world;
         let servers = || world.nodes().iter().map(Node::id);
-        let holders: Vec<_> = servers()
-            .filter(|id| write.entry.is_in_log(world, *id) == Some(true))
-            .collect();
+        let holders: Vec<_> = holders(world, write).collect();
         // While the members change, a majority by any server's count is enough to claim less.
         let is_majority = |id| {
             let members = world.configuration_of(id);
@@ -168,23 +232,18 @@ impl Stage {
                 let later = &commits[commits.partition_point(|(last, _)| *last < position)..];
                 later.first().and_then(|(_, record)| {
                     let confirmation = confirmation(world, record, position)?;
-                    let end = WriteEnd::Committed(Naming::of(world), confirmation);
-                    Some(((*record).clone(), end))
+                    Some((Fate::Committed(confirmation), record.time))
                 })
             }
             (Some(Decision::Overruled), None)
                 if holders.is_empty() || !world.may_commit_overruled() =>
             {
-                records.find_map(|record| {
-                    Some((
-                        record.clone(),
-                        WriteEnd::Lost(loss(record, had_majority)?, None),
-                    ))
-                })
+                let lost = |loss| Fate::Lost(loss, Vec::new(), None);
+                records.find_map(|record| Some((lost(loss(record, had_majority)?), record.time)))
             }
-            (_, Some((_, WriteEnd::Lost(loss, _)))) if holders.is_empty() => records
+            (_, Some((Fate::Lost(loss, ..), _))) if holders.is_empty() => records
                 .find(|record| may_delete(&record.fact))
-                .map(|record| (record.clone(), WriteEnd::Lost(*loss, record.who)))
+                .map(|record| (Fate::Lost(*loss, Vec::new(), record.who), record.time))
                 .or_else(|| self.end.clone()),
             _ => self.end.clone(),
         };

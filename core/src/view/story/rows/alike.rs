@@ -1,450 +1,305 @@
-//! Which facts are told in one row, and in which words.
-
-use std::fmt;
+//! Which facts are told at all, and which of them share a row.
 
 use crate::client::ClientFact;
-use crate::contract::{self, gated};
-use crate::explain::Explain;
+use crate::client::recipes::{Kind, Progress};
+use crate::contract;
+use crate::explain::{Explain, Weight};
+use crate::gist::FactKind;
 use crate::ids::{Endpoint, ServerId};
-use crate::raft::{AppendRefusal, CampaignFact, Index, RaftFact};
+use crate::raft::{AppendRefusal, CampaignFact, Index, RaftFact, Term, VoteRefusal};
 use crate::server::ServerFact;
-use crate::sim::{Death, Fact, Record, WorldFact, laden};
+use crate::sim::{BodyKind, Death, Fact, Record, World, WorldFact};
 use crate::sorting::SharedSort;
-use crate::zab::{Pair, ServerState, SyncPlan, ZabFact};
-use crate::zookeeper::Zxid;
+use crate::view::story::words::recipes::answer;
+use crate::view::{About, lines};
+use crate::zab::{ServerState, SyncPlan, ZabFact};
+use crate::zookeeper::Response;
 
-/// What a fact has in common with others.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) enum Alike {
-    /// Several servers do the same; `many` is how that is said of them, and `why` holds for all.
-    Together {
-        what: String,
-        many: Option<String>,
-        why: Option<String>,
-    },
-    /// Several servers report one and the same thing: it is told of the first.
-    Echo { what: String },
-    /// One leader commits one after the other.
-    Commits { who: Option<Endpoint>, span: Span },
-    /// One server stands for election repeatedly, or several stand at once. With several, `who` is `None`.
-    Again {
-        who: Option<Endpoint>,
-        what: String,
-        many: String,
-        why: Option<String>,
-    },
-    /// One server does the same to several; the words before their names and after.
-    ToMany {
-        who: Option<Endpoint>,
-        words: (String, String),
-        whom: Vec<Endpoint>,
-    },
-    /// The same message to several runs into their cut links.
-    LostAtCuts {
-        what: String,
-        whom: Vec<Endpoint>,
-        is_repeated: bool,
-    },
-    /// A follower rejects its leader at every index from `highest` down to `lowest`.
-    Rejections {
-        leader: ServerId,
-        follower: ServerId,
-        highest: Index,
-        lowest: Index,
-    },
+/// How many rows back a fact may still join one that is alike.
+const REACH: usize = 16;
+
+/// Facts that share a row, oldest first.
+#[derive(Clone)]
+pub(crate) struct Group<'a> {
+    pub(crate) records: Vec<&'a Record>,
+    /// The record from which the row is true.
+    pub(crate) last: &'a Record,
+    /// All who did it, S1 first.
+    pub(crate) actors: Vec<Endpoint>,
+    /// What its latest fact has in common with others.
+    pub(crate) likeness: Option<Likeness<'a>>,
 }
 
-/// The first and the last of what is committed.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Span {
-    Entries(u64, u64),
-    Transactions(Zxid, Zxid),
+/// What a fact must have in common with another to share its row.
+#[derive(Clone, PartialEq)]
+pub(crate) enum Likeness<'a> {
+    /// The whole fact.
+    Same(&'a Fact),
+    /// The candidate, the term, and whether the vote is repeated.
+    Vote(ServerId, Term, bool),
+    /// Servers append, delete or learn of these positions. An append also has its term.
+    Entries(FactKind, (u64, u64), Option<Term>),
+    /// Zab's servers look for a leader in this round.
+    Look(u64),
+    Follow(ServerId, ServerState),
+    /// A system's facts are opaque, and its contract says that those with the same `Explain::what` are alike.
+    System(String),
+    /// A slow link causes one timeout after the other.
+    SlowLink(Endpoint, ServerId),
+    /// One leader commits one entry after the other.
+    Commit(Endpoint),
+    /// One server stands for election repeatedly, or several stand in this term at once. The flag marks a pre-vote.
+    Campaign(Term, bool),
+    /// One leader brings several learners up to date.
+    Sync(Endpoint, SyncPlan),
+    /// A sender's message to several runs into their cut links. The flag says that the sender repeats it.
+    Cut(BodyKind, Option<&'a String>, Endpoint, bool),
+    /// A follower rejects its leader at one index after the other: the leader, the follower and the index.
+    Rejection(ServerId, ServerId, Index),
 }
 
-impl Alike {
-    /// Whether it belongs into the same row.
-    pub(crate) fn is_like(&self, other: &Self) -> bool {
-        match (self, other) {
-            (Self::Together { what, .. }, Self::Together { what: other, .. })
-            | (Self::Echo { what }, Self::Echo { what: other }) => what == other,
-            (
-                Self::LostAtCuts {
-                    what, is_repeated, ..
-                },
-                Self::LostAtCuts {
-                    what: other,
-                    is_repeated: theirs,
-                    ..
-                },
-            ) => (what, is_repeated) == (other, theirs),
-            (Self::Commits { who, .. }, Self::Commits { who: other, .. }) => who == other,
-            (
-                Self::Again { who, what, .. },
-                Self::Again {
-                    who: other,
-                    what: theirs,
-                    ..
-                },
-            ) => who == other || what == theirs,
-            (
-                Self::ToMany { who, words, .. },
-                Self::ToMany {
-                    who: other,
-                    words: theirs,
-                    ..
-                },
-            ) => (who, words) == (other, theirs),
+impl<'a> Group<'a> {
+    pub(crate) fn of(record: &'a Record) -> Self {
+        Self {
+            records: vec![record],
+            last: record,
+            actors: Vec::from_iter(record.who),
+            likeness: None,
+        }
+    }
+
+    pub(crate) fn first(&self) -> &'a Record {
+        self.records[0]
+    }
+
+    /// The record at which the row stands.
+    pub(crate) fn anchor(&self) -> &'a Record {
+        let is_series = self.likeness.as_ref().is_some_and(Likeness::is_series);
+        if is_series { self.last } else { self.first() }
+    }
+
+    /// Everything that the row speaks of, beginning with its first actor.
+    pub(crate) fn about(&self) -> About {
+        let mut about = lines::about(self.first());
+        let others = self
+            .actors
+            .iter()
+            .filter(|who| Some(**who) != self.first().who);
+        about.endpoints.extend(others);
+        about
+    }
+
+    /// The highest and the lowest index of a series of rejections.
+    pub(crate) fn rejected(&self) -> Option<(Index, Index)> {
+        let indexes = (self.records.iter()).filter_map(|own| Some(rejection(own)?.2));
+        indexes.clone().next().zip(indexes.min())
+    }
+
+    /// Whether it tells the same as another group. A client's facts may differ in numbers that no row shows.
+    pub(crate) fn repeats(&self, other: &Group<'_>) -> bool {
+        let (own, same) = (&self.last.fact, &other.last.fact);
+        let progress = |fact: &Fact| match fact {
+            Fact::Client(ClientFact::Recipe { call, progress, .. }) => Some((call.kind, *progress)),
+            _ => None,
+        };
+        match self.likeness {
+            _ if answer(own).is_some() => answer(own) == answer(same),
+            _ if progress(own).is_some() => progress(own) == progress(same),
+            // Two rows of commits are alike, but tell different entries.
+            None | Some(Likeness::Commit(_)) => own == same,
+            _ => self.likeness == other.likeness,
+        }
+    }
+
+    fn admits(&self, record: &Record, likeness: &Likeness<'a>) -> bool {
+        use Likeness::{Campaign, Rejection};
+        match (&self.likeness, likeness) {
+            (Some(Campaign(..)), Campaign(..)) if self.actors == record.who.as_slice() => true,
             // A heartbeat repeats the leader's latest try, so a rejection can come twice.
-            (
-                Self::Rejections {
-                    leader,
-                    follower,
-                    highest,
-                    lowest,
-                },
-                Self::Rejections {
-                    leader: other,
-                    follower: theirs,
-                    lowest: next,
-                    ..
-                },
-            ) => (leader, follower) == (other, theirs) && next.next() >= *lowest && next <= highest,
-            _ => false,
+            (Some(Rejection(leader, follower, _)), Rejection(from, to, next)) => {
+                let continues = |(highest, lowest)| next.next() >= lowest && *next <= highest;
+                (leader, follower) == (from, to) && self.rejected().is_some_and(continues)
+            }
+            (own, _) => own.as_ref() == Some(likeness),
         }
     }
 
-    /// Whether it joins only the row right before it: what came between would be told out of order.
-    pub(crate) const fn follows_directly(&self) -> bool {
-        matches!(self, Self::Commits { .. } | Self::Again { .. })
-    }
-
-    pub(crate) fn absorb(&mut self, later: &Self) {
-        match (self, later) {
-            (Self::Commits { span, .. }, Self::Commits { span: next, .. }) => {
-                *span = match (*span, *next) {
-                    (Span::Entries(first, _), Span::Entries(_, last)) => Span::Entries(first, last),
-                    (Span::Transactions(first, _), Span::Transactions(_, last)) => {
-                        Span::Transactions(first, last)
-                    }
-                    (_, next) => next,
-                }
-            }
-            (
-                Self::Again {
-                    who,
-                    what,
-                    many,
-                    why,
-                },
-                Self::Again {
-                    who: other,
-                    what: next,
-                    many: plural,
-                    why: reason,
-                },
-            ) => {
-                if who != other {
-                    *who = None;
-                }
-                what.clone_from(next);
-                many.clone_from(plural);
-                why.clone_from(reason);
-            }
-            (Self::ToMany { whom, .. }, Self::ToMany { whom: more, .. })
-            | (Self::LostAtCuts { whom, .. }, Self::LostAtCuts { whom: more, .. }) => {
-                whom.extend(more.iter().copied());
-                whom.shared_sort();
-                whom.dedup();
-            }
-            (Self::Rejections { lowest, .. }, Self::Rejections { lowest: next, .. }) => {
-                *lowest = *next.min(lowest);
-            }
-            _ => {}
+    fn add(&mut self, record: &'a Record, likeness: Likeness<'a>) {
+        let newcomer = record.who.filter(|who| !self.actors.contains(who));
+        if likeness.is_series() || newcomer == record.who && !is_expiry(record) {
+            self.last = record;
         }
-    }
-
-    /// The news and the reason of a row that stands for several facts. Nothing if that of the first
-    /// stands for all of them.
-    pub(crate) fn tell(&self, all: &[Endpoint], facts: usize) -> Option<(String, Option<String>)> {
-        let who = List(all);
-        match self {
-            Self::Together { what, many, why } if all.len() > 1 => {
-                let text = match many {
-                    Some(many) => format!("{who} {many}"),
-                    None => format!("each of {who} {what}"),
-                };
-                Some((text, why.clone()))
-            }
-            Self::Together { .. } | Self::Echo { .. } => None,
-            Self::Commits { span, .. } => {
-                let why = "it counts enough confirmations for each of them";
-                Some((format!("{who} commits {span}"), Some(why.into())))
-            }
-            Self::Again { many, .. } if all.len() > 1 => {
-                let why = "their election timers ran out at almost the same time";
-                Some((format!("{who} {many}"), Some(why.into())))
-            }
-            Self::Again { what, why, .. } => {
-                Some((format!("{who} {what} (attempt {facts})"), why.clone()))
-            }
-            Self::ToMany {
-                words: (before, after),
-                whom,
-                ..
-            } => Some((format!("{who} {before}{}{after}", List(whom)), None)),
-            Self::LostAtCuts { whom, .. } if whom.len() < 2 => None,
-            Self::LostAtCuts {
-                what,
-                whom,
-                is_repeated,
-            } => Some((
-                format!(
-                    "{what} to {} {}",
-                    List(whom),
-                    if *is_repeated {
-                        "has to wait"
-                    } else {
-                        "is lost"
-                    }
-                ),
-                Some("the links are cut".into()),
-            )),
-            Self::Rejections {
-                leader,
-                follower,
-                highest,
-                lowest,
-            } => {
-                let count = highest.next().number() - lowest.number();
-                let text = format!(
-                    "{follower} rejects {leader}'s AppendEntries at {count} indexes, from {highest} down to {lowest}"
-                );
-                let why = format!("{leader} lowers nextIndex by one each time");
-                (count > 1).then_some((text, Some(why)))
-            }
-        }
+        self.records.push(record);
+        self.actors.extend(newcomer);
+        self.actors.shared_sort();
+        self.likeness = Some(likeness);
     }
 }
 
-/// What may be told together with others.
-pub(crate) fn alike(record: &Record) -> Option<Alike> {
-    let who = record.who;
-    match &record.fact {
-        Fact::Raft(fact) => raft(fact, who),
-        Fact::Zab(fact) => gated!("zab", zab(fact, who)),
-        Fact::Server(fact @ ServerFact::SessionExpired { .. }) => {
-            Some(Alike::Echo { what: fact.what() })
-        }
-        Fact::World(WorldFact::MessageDied {
-            kind,
-            cargo,
-            from,
-            to,
-            why: Death::Cut,
-            ..
-        }) => Some(Alike::LostAtCuts {
-            what: format!("{kind}{} from {from}", laden(cargo.as_ref())),
-            whom: vec![*to],
-            is_repeated: false,
-        }),
-        Fact::Diagnosis(fact) if let Some((message, cargo, Death::Cut)) = fact.stalled() => {
-            Some(Alike::LostAtCuts {
-                what: format!("{}{} from {}", message.kind, laden(cargo), message.from),
-                whom: vec![message.to],
-                is_repeated: true,
-            })
-        }
-        // A client that does the same again has something new to tell.
-        Fact::System(contract::Fact::Service(_)) if matches!(who, Some(Endpoint::Client(_))) => {
-            None
-        }
-        Fact::System(fact) => Some(together(fact.explain(), fact.explain().plural())),
-        // A slow link causes one timeout after the other.
-        Fact::Diagnosis(fact) => {
-            let what = format!("{} {}", who?, fact.slow_peer()?);
-            Some(Alike::Echo { what })
-        }
-        Fact::Server(_) | Fact::Client(_) | Fact::World(_) => None,
+impl Likeness<'_> {
+    /// Whether a fact joins only the row right before it, because what came between would be told out of order.
+    const fn is_series(&self) -> bool {
+        matches!(self, Self::Commit(_) | Self::Campaign(..))
     }
 }
 
-/// A rejection, or a leader's reaction to it, in a run in which leaders go back by one entry at a time.
-pub(crate) fn rejection(record: &Record) -> Option<Alike> {
-    let (Fact::Raft(fact), Some(Endpoint::Server(server))) = (&record.fact, record.who) else {
-        return None;
-    };
-    let (leader, follower, index) = match *fact {
-        RaftFact::AppendRejected {
-            from,
-            refusal: AppendRefusal::Missing { prev, .. } | AppendRefusal::Differs { prev, .. },
-        } => (from, server, prev.index),
-        RaftFact::BackedUp { follower, next } => (server, follower, next),
-        _ => return None,
-    };
-    Some(Alike::Rejections {
-        leader,
-        follower,
-        highest: index,
-        lowest: index,
-    })
-}
-
-fn together(fact: &dyn Explain, many: Option<String>) -> Alike {
-    let (what, why) = (fact.what(), None);
-    Alike::Together { what, many, why }
-}
-
-fn raft(fact: &RaftFact, who: Option<Endpoint>) -> Option<Alike> {
-    let again = |many| Alike::Again {
-        who,
-        what: fact.what(),
-        many,
-        why: fact.why(),
-    };
-    let all = |many| together(fact, Some(many));
-    let entries = |first: &Index, last: &Index| Span::Entries(first.number(), last.number());
-    Some(match fact {
-        RaftFact::StoodForElection { term, .. } => {
-            again(format!("stand for election in term {term}"))
+/// The latest `limit` groups of the `records` that weigh at least `least`. The settings of the `run` decide whether
+/// rejections are folded.
+pub(crate) fn fold<'a>(
+    records: &[&'a Record],
+    least: Weight,
+    limit: usize,
+    run: Option<&World>,
+) -> Vec<Group<'a>> {
+    let (mut groups, mut input) = (Vec::<Group<'a>>::new(), None);
+    let folds_rejections = run.is_some_and(|run| !run.settings().raft.algorithm.fast_backtracking);
+    for &record in records {
+        if let Fact::Client(ClientFact::Answered { .. } | ClientFact::Notified { .. }) = record.fact
+        {
+            input = Some(record);
         }
-        RaftFact::Campaign(CampaignFact::AsksForPreVotes { term, .. }) => again(format!(
-            "ask whether a majority would vote for them in term {term}"
-        )),
-        RaftFact::VoteGranted {
-            to, term, again, ..
-        } => {
-            let again = if *again { " again" } else { "" };
-            all(format!("vote for {to} in term {term}{again}"))
+        if !is_told(record, least) || least == Weight::Turn && only_lists_members(record, input) {
+            continue;
         }
-        RaftFact::FollowsLeader { leader, term } => {
-            all(format!("follow {leader}, leader of term {term}"))
+        let rejection = rejection(record).filter(|_| folds_rejections);
+        let rejection = rejection.map(|(from, to, index)| Likeness::Rejection(from, to, index));
+        let likeness = rejection.or_else(|| likeness(record));
+        let likeness = likeness.filter(|_| least > Weight::Quiet);
+        let like = likeness.as_ref().and_then(|own| {
+            let reach = if own.is_series() { 1 } else { REACH };
+            let near = (0..groups.len()).rev().take(reach);
+            // A session ends once, even if a server that was cut off applies its end much later.
+            near.take_while(|place| is_expiry(record) || !is_break(&groups[*place].first().fact))
+                .find(|place| groups[*place].admits(record, own))
+        });
+        match (like, likeness) {
+            (Some(place), Some(likeness)) => groups[place].add(record, likeness),
+            (_, likeness) => groups.push(Group {
+                likeness,
+                ..Group::of(record)
+            }),
         }
-        RaftFact::Appended {
-            from: Some(_),
-            first,
-            last,
-            term,
-            ..
-        } => all(format!("append {} of term {term}", entries(first, last))),
-        RaftFact::CommitLearned { first, through, .. } => {
-            let are = if first == through { "is" } else { "are" };
-            all(format!(
-                "learn that {} {are} committed",
-                entries(first, through)
-            ))
-        }
-        RaftFact::Truncated {
-            from,
-            through,
-            leader,
-            ..
-        } => Alike::Together {
-            what: fact.what(),
-            many: Some(format!("delete {}", entries(from, through))),
-            why: Some(format!("{leader}'s log has something else there")),
-        },
-        RaftFact::Committed { first, through, .. } => Alike::Commits {
-            who,
-            span: entries(first, through),
-        },
-        _ => return None,
-    })
-}
-
-fn zab(fact: &ZabFact, who: Option<Endpoint>) -> Option<Alike> {
-    let all = |many| Some(together(fact, Some(many)));
-    match fact {
-        // Each votes for itself.
-        ZabFact::ElectionStarted { round, .. } => Some(Alike::Together {
-            what: format!("round {round}"),
-            many: Some(format!("look for a leader in round {round}")),
-            why: None,
-        }),
-        ZabFact::ElectionEnded { vote, state, .. } => match state {
-            ServerState::Leading => None,
-            ServerState::Observing => all(format!("follow {} as observers", vote.leader)),
-            _ => all(format!("follow {}", vote.leader)),
-        },
-        ZabFact::EpochAccepted {
-            leader,
-            epoch,
-            again,
-        } => {
-            let again = if *again { " again" } else { "" };
-            all(format!("accept epoch {epoch} of {leader}{again}"))
-        }
-        ZabFact::HistorySaved { epoch, last, mode } => all(format!(
-            "save the history of epoch {epoch} up to {}, which they got by {mode}",
-            Pair(*last)
-        )),
-        ZabFact::UpToDate { leader, epoch } => {
-            all(format!("are up to date with {leader} in epoch {epoch}"))
-        }
-        ZabFact::ProposalAccepted { zxid } => all(format!("append {} to their logs", Pair(*zxid))),
-        ZabFact::CommitLearned { zxid, .. } => all(format!("apply {}", Pair(*zxid))),
-        ZabFact::Reconfigured { .. } => Some(together(fact, None)),
-        ZabFact::SyncChosen { learner, plan, .. } => Some(Alike::ToMany {
-            who,
-            words: (
-                "brings ".into(),
-                format!(" up to date with {}", plan.words()),
-            ),
-            whom: vec![Endpoint::from(*learner)],
-        }),
-        ZabFact::Committed { zxid, .. } => Some(Alike::Commits {
-            who,
-            span: Span::Transactions(*zxid, *zxid),
-        }),
-        _ => None,
     }
+    groups.split_off(groups.len().saturating_sub(limit))
+}
+
+/// Whether a fact belongs into a story that tells so much.
+pub(crate) fn is_told(record: &Record, least: Weight) -> bool {
+    record.fact.weight() >= least && !(least == Weight::Turn && is_routine(&record.fact))
+}
+
+/// Whether a story that tells so much needs a fact. The row of a defeat refers to the refusals before it.
+pub(crate) fn is_heard(record: &Record, least: Weight) -> bool {
+    is_told(record, least)
+        || matches!(record.fact, Fact::Raft(RaftFact::VoteDenied { reason, .. }) if matches!(reason, VoteRefusal::LogNotUpToDate { .. }))
 }
 
 /// What is no moment of its own though it is told as a turn: what follows from it is.
-pub(crate) fn is_routine(fact: &Fact) -> bool {
+fn is_routine(fact: &Fact) -> bool {
     match fact {
-        Fact::Zab(fact) => match fact {
-            ZabFact::EpochBegun { .. }
-            | ZabFact::SyncChosen {
-                plan: SyncPlan::EmptyDiff,
-                ..
-            } => true,
-            // Each new leader puts the members in force that there were.
-            ZabFact::Reconfigured { version, .. } => version.counter() == 0,
-            _ => false,
-        },
+        Fact::Zab(ZabFact::EpochBegun { .. }) => true,
+        Fact::Zab(ZabFact::SyncChosen { plan, .. }) => *plan == SyncPlan::EmptyDiff,
+        // Each new leader puts the members in force that there were.
+        Fact::Zab(ZabFact::Reconfigured { version, .. }) => version.counter() == 0,
         // It goes on to the next server by itself.
         Fact::Client(ClientFact::Disconnected { was_served, .. }) => !was_served,
         _ => false,
     }
 }
 
-/// `S1, S2 and S3`.
-pub(crate) struct List<'a>(pub(crate) &'a [Endpoint]);
+/// Whether a member of a group only sets out to list the others. The list that it then gets is the news.
+fn only_lists_members(record: &Record, input: Option<&Record>) -> bool {
+    matches!(&record.fact, Fact::Client(ClientFact::Recipe { call, progress: Progress::Holds, .. }) if call.kind == Kind::Group)
+        && input.is_some_and(|input| {
+            (input.event, input.who) == (record.event, record.who)
+                && !matches!(
+                    answer(&input.fact),
+                    Some((_, Ok(Response::Children { .. })))
+                )
+        })
+}
 
-impl fmt::Display for List<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (place, who) in self.0.iter().enumerate() {
-            let before = match place {
-                0 => "",
-                _ if place + 1 == self.0.len() => " and ",
-                _ => ", ",
-            };
-            write!(f, "{before}{who}")?;
-        }
-        Ok(())
+/// After a fault or a new leader, the same fact means something new.
+fn is_break(fact: &Fact) -> bool {
+    match fact {
+        Fact::World(fact) => !matches!(fact, WorldFact::MessageDied { .. }),
+        Fact::Raft(RaftFact::BecameLeader { .. }) | Fact::Zab(ZabFact::Established { .. }) => true,
+        _ => false,
     }
 }
 
-impl fmt::Display for Span {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match *self {
-            Self::Entries(first, last) if first == last => write!(f, "entry {first}"),
-            Self::Entries(first, last) if last == first + 1 => {
-                write!(f, "entries {first} and {last}")
+/// Every server reports the end of a session, and the row tells it of the first.
+pub(crate) const fn is_expiry(record: &Record) -> bool {
+    matches!(record.fact, Fact::Server(ServerFact::SessionExpired { .. }))
+}
+
+fn likeness(record: &Record) -> Option<Likeness<'_>> {
+    use Likeness::{
+        Campaign, Commit, Cut, Entries, Follow, Look, Same, SlowLink, Sync, System, Vote,
+    };
+    let entries = |term| {
+        let gist = record.fact.gist();
+        Some(Entries(gist.kind, gist.positions?, term))
+    };
+    Some(match &record.fact {
+        Fact::Raft(fact) => match *fact {
+            RaftFact::StoodForElection { term, .. } => Campaign(term, false),
+            RaftFact::Campaign(CampaignFact::AsksForPreVotes { term, .. }) => Campaign(term, true),
+            RaftFact::VoteGranted {
+                to, term, again, ..
+            } => Vote(to, term, again),
+            RaftFact::FollowsLeader { .. } => Same(&record.fact),
+            RaftFact::Appended { from, term, .. } if from.is_some() => entries(Some(term))?,
+            RaftFact::CommitLearned { .. } | RaftFact::Truncated { .. } => entries(None)?,
+            RaftFact::Committed { .. } => Commit(record.who?),
+            _ => return None,
+        },
+        Fact::Zab(fact) if cfg!(feature = "zab") => match *fact {
+            ZabFact::ElectionStarted { round, .. } => Look(round),
+            ZabFact::ElectionEnded { vote, state, .. } if state != ServerState::Leading => {
+                Follow(vote.leader, state)
             }
-            Self::Entries(first, last) => write!(f, "entries {first} to {last}"),
-            Self::Transactions(first, last) if first == last => Pair(first).fmt(f),
-            Self::Transactions(first, last) => write!(f, "{} to {}", Pair(first), Pair(last)),
+            ZabFact::EpochAccepted { .. }
+            | ZabFact::HistorySaved { .. }
+            | ZabFact::UpToDate { .. }
+            | ZabFact::Reconfigured { .. } => Same(&record.fact),
+            ZabFact::ProposalAccepted { .. } | ZabFact::CommitLearned { .. } => entries(None)?,
+            ZabFact::SyncChosen { plan, .. } => Sync(record.who?, plan),
+            ZabFact::Committed { .. } => Commit(record.who?),
+            _ => return None,
+        },
+        Fact::Server(ServerFact::SessionExpired { .. }) => Same(&record.fact),
+        Fact::World(WorldFact::MessageDied {
+            kind,
+            cargo,
+            from,
+            why: Death::Cut,
+            ..
+        }) => Cut(*kind, cargo.as_ref(), *from, false),
+        Fact::Diagnosis(fact) if let Some((message, cargo, Death::Cut)) = fact.stalled() => {
+            Cut(message.kind, cargo, message.from, true)
         }
+        Fact::Diagnosis(fact) => SlowLink(record.who?, fact.slow_peer()?),
+        Fact::System(fact) => match (fact, record.who) {
+            // A client that does the same again has something new to tell.
+            (contract::Fact::Service(_), Some(Endpoint::Client(_))) => return None,
+            _ => System(fact.explain().what()),
+        },
+        _ => return None,
+    })
+}
+
+/// A rejection, or a leader's reaction to it, in a run in which leaders go back by one entry at a time.
+fn rejection(record: &Record) -> Option<(ServerId, ServerId, Index)> {
+    let (Fact::Raft(fact), Some(Endpoint::Server(server))) = (&record.fact, record.who) else {
+        return None;
+    };
+    match *fact {
+        RaftFact::AppendRejected {
+            from,
+            refusal: AppendRefusal::Missing { prev, .. } | AppendRefusal::Differs { prev, .. },
+        } => Some((from, server, prev.index)),
+        RaftFact::BackedUp { follower, next } => Some((server, follower, next)),
+        _ => None,
     }
 }

@@ -1,40 +1,62 @@
-//! The words for an act that no fact tells: what was asked of a client or a server.
+//! The words for commands: what was asked of a client or a server, and the recap before a question.
 
+use std::fmt::Display;
+
+use super::recipes;
 use crate::client::recipes::Call;
 use crate::ids::ClientId;
-use crate::script::{ClientAction, Command};
-use crate::view::recipe_words;
+use crate::script::ast::Timed;
+use crate::script::{ClientAction, Command, Disk, EndpointRef, Timers};
+use crate::sentence::{listed, verb};
+use crate::view::sentence;
 use crate::zookeeper::Request;
 
-/// What a command asks a client for, if that is an operation or a recipe: `asked A to create /app`.
-pub(crate) fn asked(command: &Command) -> Option<String> {
-    let (client, wish) = match command {
-        Command::Client { client, action } => (client, wish(action)?),
-        Command::Call { client, .. } => {
-            (client, format!("call `{}`", request_of(command, *client)))
-        }
-        _ => return None,
-    };
-    Some(format!("asked {client} to {wish}"))
+/// How many acts a recap tells. A repeated command counts once.
+const MAX_RECAPPED: usize = 3;
+
+pub(super) const fn actor(is_scripts: bool) -> &'static str {
+    if is_scripts { "the script" } else { "you" }
 }
 
-pub(crate) fn wish(action: &ClientAction) -> Option<String> {
+/// The two sides of a partition, the smaller first.
+pub(super) const fn sides<'a, T>(one: &'a [T], other: &'a [T]) -> [&'a [T]; 2] {
+    if one.len() > other.len() {
+        [other, one]
+    } else {
+        [one, other]
+    }
+}
+
+/// `the link between S1 and S2 is cut`.
+pub(crate) fn link(from: &dyn Display, to: &dyn Display, is_both: bool, change: &str) -> String {
+    let (first, second) = if is_both {
+        ("between", "and")
+    } else {
+        ("from", "to")
+    };
+    format!("the link {first} {from} {second} {to} {change}")
+}
+
+/// What a client is asked to do: `create /app`.
+fn wish(action: &ClientAction) -> Option<String> {
     Some(match action {
         ClientAction::Request(operation) => {
             let request = Request::from(operation);
-            match verb(&request).zip(request.path()) {
+            match verb_of(&request).zip(request.path()) {
                 Some((verb, path)) => format!("{verb} {}", path.escape_default()),
                 None => format!("send `{operation}`"),
             }
         }
-        ClientAction::Recipe(recipe) => recipe_words::wish(&Call::from(recipe)),
+        ClientAction::Recipe(recipe) => recipes::wish(&Call::from(recipe)),
         ClientAction::Release { path } => format!("release {}", path.escape_default()),
         ClientAction::Close => "close its session".into(),
+        ClientAction::Connect { server } => format!("move to {server}"),
+        ClientAction::Open { .. } => "open a session".into(),
         _ => return None,
     })
 }
 
-fn verb(request: &Request) -> Option<&'static str> {
+pub(super) fn verb_of(request: &Request) -> Option<&'static str> {
     Some(match request {
         Request::Create { .. } => "create",
         Request::Delete { .. } => "delete",
@@ -43,53 +65,142 @@ fn verb(request: &Request) -> Option<&'static str> {
         Request::Exists { .. } => "look for",
         Request::Children { .. } => "list the children of",
         Request::AddWatch { .. } => "watch",
-        Request::Linearizable(read) => return verb(read),
+        Request::Linearizable(read) => return verb_of(read),
+        _ => return None,
+    })
+}
+
+/// The client or server that a command asks for something, and what it asks for.
+fn asked(command: &Command) -> Option<(&dyn Display, String)> {
+    Some(match command {
+        Command::Client { client, action } => (client, wish(action)?),
+        Command::Call { client, .. } => {
+            (client, format!("call `{}`", request_of(command, *client)))
+        }
+        Command::ListAll { client, path, .. } => (
+            client,
+            format!("list every znode below {}", path.escape_default()),
+        ),
+        Command::DeleteAll { client, path } => {
+            let path = path.escape_default();
+            (client, format!("delete {path} and every znode below it"))
+        }
+        Command::Snapshot { server } => (server, "take a snapshot".into()),
+        Command::Transfer { from, to } => (from, format!("hand its leadership over to {to}")),
+        Command::Request { who, name } => (who, name.replace('-', " ")),
         _ => return None,
     })
 }
 
 /// What any command has done: `you asked A to move to S1`.
-pub(crate) fn done(actor: &str, command: &Command) -> String {
-    let asked_to = |who: &dyn std::fmt::Display, wish: &str| format!("asked {who} to {wish}");
-    let deed = match command {
-        Command::Client {
-            client,
-            action: ClientAction::Connect { server },
-        } => asked_to(client, &format!("move to {server}")),
-        Command::Client {
-            client,
-            action: ClientAction::Open { .. },
-        } => asked_to(client, "open a session"),
+pub(super) fn done(actor: &str, command: &Command) -> String {
+    match command {
+        _ if let Some((who, wish)) = asked(command) => format!("{actor} asked {who} to {wish}"),
         Command::Client {
             client,
             action: ClientAction::Servers(servers),
         } => {
             let servers: Vec<_> = servers.iter().map(ToString::to_string).collect();
             // The examples give this command by themselves, so the sentence names no actor.
-            return format!("{client} now connects only to {}", servers.join(" or "));
+            format!("{client} now connects only to {}", servers.join(" or "))
         }
-        Command::ListAll { client, path, .. } => asked_to(
-            client,
-            &format!("list every znode below {}", path.escape_default()),
-        ),
-        Command::DeleteAll { client, path } => asked_to(
-            client,
-            &format!("delete {} and every znode below it", path.escape_default()),
-        ),
-        Command::Snapshot { server } => asked_to(server, "take a snapshot"),
-        Command::Transfer { from, to } => {
-            asked_to(from, &format!("hand its leadership over to {to}"))
+        Command::ForgetLeader { server } => format!("{actor} made {server} forget its leader"),
+        Command::Priority { server, priority } => {
+            format!("{actor} gave {server} the priority {priority}")
         }
-        Command::ForgetLeader { server } => format!("made {server} forget its leader"),
-        Command::Priority { server, priority } => format!("gave {server} the priority {priority}"),
-        _ => asked(command).unwrap_or_else(|| format!("gave the command `{command}`")),
-    };
-    format!("{actor} {deed}")
+        _ => format!("{actor} gave the command `{command}`"),
+    }
 }
 
 /// A command without the name of its client.
-pub(crate) fn request_of(command: &Command, client: ClientId) -> String {
+pub(super) fn request_of(command: &Command, client: ClientId) -> String {
     let line = command.to_string();
     let request = line.strip_prefix(&format!("client {client} "));
     request.unwrap_or(&line).to_owned()
+}
+
+/// The latest acts: `S1 gets a request. Then S1 crashes.` The words come from the commands alone, so they give no outcome away.
+pub(crate) fn recap(commands: &[Timed]) -> Option<String> {
+    let repeats = commands.chunk_by(|one, next| one.command == next.command);
+    let mut clauses = repeats.rev().filter_map(|same| {
+        let clause = recapped(&same[0].command)?;
+        Some(match same.len() {
+            1 => clause,
+            2 => format!("{clause} twice"),
+            times => format!("{clause} {times} times"),
+        })
+    });
+    let latest = clauses.by_ref().take(MAX_RECAPPED);
+    let acts = latest.reduce(|later, earlier| format!("{earlier}. Then {later}"))?;
+    let lead = clauses.next().map_or("", |_| "after earlier steps, ");
+    Some(sentence(&format!("{lead}{acts}")))
+}
+
+/// `None` for a command that the recap leaves out.
+fn recapped(command: &Command) -> Option<String> {
+    Some(match command {
+        Command::DirectWrite { server } | Command::NamedWrite { server, .. } => {
+            format!("{server} gets a request")
+        }
+        Command::Crash { server, .. } => format!("{server} crashes"),
+        Command::Restart { server } => format!("{server} restarts"),
+        Command::RestartAll => "all crashed servers restart".into(),
+        Command::Pause { endpoint } => format!("{endpoint} is paused"),
+        Command::Resume { endpoint } => format!("{endpoint} wakes up"),
+        Command::TimeOut { server } => format!("{server} times out"),
+        Command::Timers(Timers::Align) => "the election timers are aligned".into(),
+        Command::Timers(Timers::Spread) => "the election timers are spread out".into(),
+        Command::Wipe { server } => format!("{server}'s disk is wiped"),
+        Command::Disk {
+            server,
+            disk: Disk::Full,
+        } => format!("{server}'s disk fills up"),
+        Command::Disk {
+            server,
+            disk: Disk::Ok,
+        } => format!("{server}'s disk works normally"),
+        Command::Isolate { endpoint } => format!("{endpoint} is cut off"),
+        Command::Partition { groups } => partition(groups)?,
+        Command::Cut { from, to, both } => link(from, to, *both, "is cut"),
+        Command::Heal { from, to, both } => link(from, to, *both, "heals"),
+        Command::HealEndpoint { endpoint } => format!("{endpoint}'s links heal"),
+        Command::HealAll => "the network heals".into(),
+        Command::Drop { .. } => "a message is lost".into(),
+        Command::Hold { .. } | Command::Delay { .. } => "a message is held up".into(),
+        Command::Release { .. } => "a held message moves on".into(),
+        Command::Duplicate { .. } => "a message is duplicated".into(),
+        Command::Add { server } => format!("a new server, {server}, starts"),
+        Command::Reconfigure { voters, .. } => {
+            format!("the cluster is asked to let only {} vote", listed(voters))
+        }
+        Command::Call { client, .. } => {
+            format!("{client} calls “{}”", request_of(command, *client))
+        }
+        Command::Client {
+            client,
+            action: ClientAction::Kill,
+        } => format!("{client} dies"),
+        Command::Client {
+            client,
+            action: ClientAction::Open { .. },
+        } => format!("client {client} starts"),
+        Command::Link { .. } | Command::Network { .. } | Command::ClientLatency { .. } => {
+            "the network's quality changes".into()
+        }
+        Command::Clock { .. } => "a clock is changed".into(),
+        Command::DropKind { .. } => "the network begins to drop one kind of message".into(),
+        Command::DropNone => "the network stops dropping messages by their kind".into(),
+        _ => asked(command).map(|(who, wish)| format!("{who} is asked to {wish}"))?,
+    })
+}
+
+/// Both sides are named, because a server in no group keeps all its links.
+fn partition(groups: &[Vec<EndpointRef>]) -> Option<String> {
+    let [one, other] = groups else {
+        return (groups.len() > 2)
+            .then(|| format!("the network splits into {} groups", groups.len()));
+    };
+    let [few, many] = sides(one, other);
+    let (are, few, many) = (verb(few.len(), "is", "are"), listed(few), listed(many));
+    Some(format!("{few} {are} cut off from {many}"))
 }

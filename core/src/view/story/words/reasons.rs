@@ -1,27 +1,16 @@
 //! The reasons of facts that depend on the run's rules, settings or liars, which a fact does not know.
 
-use crate::ids::{Endpoint, ServerId};
 use crate::raft::{MembershipFact, RaftFact, ReadFact};
+use crate::sentence::listed;
 use crate::sim::{Fact, Record, World};
-use crate::view::List;
 use crate::zab::ZabFact;
 use crate::{contract, file_server};
 
 /// What the server has decided by in this run, if that is not the fact's own reason.
-pub(crate) fn reason(world: &World, record: &Record) -> Option<String> {
+pub(super) fn reason(world: &World, record: &Record) -> Option<String> {
     let fact = &record.fact;
     let settings = world.settings();
     let (raft, zab) = (&settings.rules, &settings.zab_rules);
-    let listed = |servers: &[ServerId]| {
-        List(
-            &servers
-                .iter()
-                .copied()
-                .map(Endpoint::from)
-                .collect::<Vec<_>>(),
-        )
-        .to_string()
-    };
     Some(match fact {
         Fact::Raft(RaftFact::VoteGranted { again: false, .. }) if !raft.up_to_date_vote => {
             "it remembers no other vote in this term, and with the rule off it \

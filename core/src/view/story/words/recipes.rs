@@ -30,7 +30,7 @@ fn object(call: &Call) -> String {
 }
 
 /// What a client is asked to do: `join the group /workers`.
-pub(crate) fn wish(call: &Call) -> String {
+pub(super) fn wish(call: &Call) -> String {
     let (object, data) = (object(call), quoted(call.data.as_ref()));
     let verb = match call.kind {
         Kind::Election => "take part in",
@@ -95,20 +95,17 @@ fn finding(call: &Call, fact: &Fact) -> Option<String> {
     })
 }
 
-/// What the answer to one of a recipe's requests means, and whether its row stays when the recipe goes on. `previous`
-/// is the answer before it.
-pub(crate) fn step(call: &Call, fact: &Fact, previous: Option<&Fact>) -> (String, bool) {
-    if let Some(finding) = finding(call, fact) {
-        return (finding, false);
-    }
+/// What the answer to one of a recipe's requests means. `previous` is the answer before it.
+pub(super) fn step(call: &Call, fact: &Fact, previous: Option<&Fact>) -> String {
     let (object, path) = (object(call), call.path.escape_debug());
     let watches = matches!(fact, Fact::Client(fact) if fact.sets_watch());
     let consumes = matches!(call.kind, Kind::Consume | Kind::ConsumeUrgent);
-    let lasting = match (call.kind, answer(fact)) {
+    match (call.kind, answer(fact)) {
+        _ if let Some(finding) = finding(call, fact) => finding,
         // A double barrier sets its watch first, and begins to wait only some requests later.
-        (Kind::DoubleBarrier, _) => return (format!("waits at {object}"), false),
+        (Kind::DoubleBarrier, _) => format!("waits at {object}"),
         (Kind::Election, _) if watches => format!("waits for the leadership at {path}"),
-        (Kind::Election, _) => return (format!("takes part in {object}"), false),
+        (Kind::Election, _) => format!("takes part in {object}"),
         (kind, _) if kind.is_lock() && watches => format!("waits for {object}"),
         (Kind::Barrier, Some((_, Ok(_)))) => format!("waits at {object}"),
         (Kind::Group, Some((Request::Create { mode, .. }, Ok(_)))) if mode.is_ephemeral() => {
@@ -124,9 +121,9 @@ pub(crate) fn step(call: &Call, fact: &Fact, previous: Option<&Fact>) -> (String
             format!("votes {} in {object}", quoted(data.as_ref()))
         }
         (Kind::Vote, Some((Request::Get { .. }, _))) => {
-            return (format!("waits for the decision at {path}"), false);
+            format!("waits for the decision at {path}")
         }
-        (Kind::Coordinate, _) => return (format!("collects the votes at {path}"), false),
+        (Kind::Coordinate, _) => format!("collects the votes at {path}"),
         (_, Some((_, Ok(Response::Children { names, .. })))) if consumes && names.is_empty() => {
             format!("finds {object} empty, and waits")
         }
@@ -138,33 +135,26 @@ pub(crate) fn step(call: &Call, fact: &Fact, previous: Option<&Fact>) -> (String
             )
         }
         // A recipe that is being released makes requests, too, so these words name no aim.
-        _ => return (format!("works on {object}"), false),
-    };
-    (lasting, true)
+        _ => format!("works on {object}"),
+    }
 }
 
-/// The answer or the watch event that has moved a recipe on.
-fn trigger<'a>(record: &Record, inputs: &[&'a Record]) -> Option<&'a Fact> {
-    let last = inputs.last()?;
-    ((last.event, last.who) == (record.event, record.who)).then_some(&last.fact)
-}
-
-/// Whether a member of a group only sets out to list the others. The list that it then gets is the news.
-pub(crate) fn is_repeat(record: &Record, inputs: &[&Record]) -> bool {
-    matches!(&record.fact, Fact::Client(ClientFact::Recipe { call, progress: Progress::Holds, .. })
-        if call.kind == Kind::Group
-            && trigger(record, inputs).is_some_and(|fact| finding(call, fact).is_none()))
-}
-
-/// What a recipe has come to with `record`. `inputs` are the answers and watch events up to then.
-pub(crate) fn result(
+/// What a recipe has come to with `record`. `earlier` are its client's key moments up to then, newest first.
+pub(super) fn result<'a>(
     call: &Call,
     progress: Progress,
     record: &Record,
-    inputs: &[&Record],
+    earlier: impl Iterator<Item = &'a Record> + Clone,
 ) -> Option<String> {
     let (object, path) = (object(call), call.path.escape_debug());
-    let trigger = trigger(record, inputs);
+    // The answer or the watch event that has moved the recipe on.
+    let of_event = earlier.clone().take_while(|own| own.event == record.event);
+    let trigger = of_event.map(|own| &own.fact).find(|fact| {
+        matches!(
+            fact,
+            Fact::Client(ClientFact::Answered { .. } | ClientFact::Notified { .. })
+        )
+    });
     Some(match (progress, call.kind) {
         (Progress::Running, _) => return None,
         (Progress::Holds, _)
@@ -172,7 +162,7 @@ pub(crate) fn result(
         {
             finding
         }
-        (Progress::Holds, Kind::Follow) if let Some(values) = settings(call, record, inputs) => {
+        (Progress::Holds, Kind::Follow) if let Some(values) = settings(call, &earlier) => {
             format!("now uses {values}, {object}")
         }
         (Progress::Holds, _) if call.is_cache() => format!("has a new copy of {path}"),
@@ -199,11 +189,11 @@ pub(crate) fn result(
 }
 
 /// The values that a reader under the *ready* flag has read. Two publishers at once can leave different values.
-fn settings(call: &Call, record: &Record, inputs: &[&Record]) -> Option<String> {
-    let latest = |path: String| {
-        let mut own = inputs.iter().rev().filter(|input| input.who == record.who);
-        own.find_map(|input| value(&input.fact, &path))
-    };
+fn settings<'a>(
+    call: &Call,
+    earlier: &(impl Iterator<Item = &'a Record> + Clone),
+) -> Option<String> {
+    let latest = |path: String| earlier.clone().find_map(|own| value(&own.fact, &path));
     let mut values: Vec<_> = call.parts().map(latest).collect::<Option<_>>()?;
     values.dedup();
     Some(values.join(" and "))

@@ -1,12 +1,13 @@
 //! The words for direct writes and their fates.
 
+use super::List;
 use crate::base::direct::path_of;
-use crate::ids::{Endpoint, ServerId, Zxid};
+use crate::ids::{Endpoint, Zxid};
 use crate::sentence::verb;
 use crate::sim::{DirectWrite, World};
 use crate::spec::Ability;
-use crate::view::causes::{Decision, Naming};
-use crate::view::{LineView, List};
+use crate::view::causes::Naming;
+use crate::view::story::record::{Confirmation, Fate, Loss};
 
 /// The znode or key that these writes set, if they all set the same one.
 pub(crate) fn key(world: &World, writes: &[DirectWrite]) -> Option<String> {
@@ -26,44 +27,6 @@ pub(crate) fn heartbeat(world: &World) -> &'static str {
         "heartbeat"
     } else {
         "ping"
-    }
-}
-
-/// How far a direct write has come. Writes in a row that have the same progress are told together.
-#[derive(PartialEq, Eq)]
-pub(crate) enum Progress {
-    Unsent,
-    Committed,
-    /// A snapshot hides whether it was committed.
-    Unknown,
-    /// These servers have it, and it may still be committed.
-    Open(Vec<Endpoint>),
-    /// These servers still have it, although it can never be committed.
-    Overruled(Vec<Endpoint>),
-}
-
-impl Progress {
-    pub(crate) fn of(world: &World, write: &DirectWrite) -> Self {
-        let holders = || {
-            let servers = world.nodes().iter().map(crate::sim::Node::id);
-            let holders = servers.filter(|id| write.entry.is_in_log(world, *id) == Some(true));
-            holders.map(Endpoint::from).collect::<Vec<_>>()
-        };
-        let is_hidden = || {
-            let mut nodes = world.nodes().iter();
-            nodes.any(|node| write.entry.is_in_log(world, node.id()).is_none())
-        };
-        match write.decision {
-            Some(Decision::Committed) => Self::Committed,
-            Some(Decision::Hidden) => Self::Unknown,
-            Some(Decision::Overruled) if world.may_commit_overruled() && !holders().is_empty() => {
-                Self::Open(holders())
-            }
-            Some(Decision::Overruled) => Self::Overruled(holders()),
-            None if world.is_unsent(write) => Self::Unsent,
-            None if holders().is_empty() && is_hidden() => Self::Unknown,
-            None => Self::Open(holders()),
-        }
     }
 }
 
@@ -97,40 +60,72 @@ fn span(writes: &[DirectWrite], name: impl Fn(&DirectWrite) -> String) -> String
     }
 }
 
-/// What has come of writes in a row that have the same [`Progress`], as the reason of a row.
-pub(crate) fn fate(world: &World, writes: &[DirectWrite], progress: Progress) -> String {
-    let word = |one, many| verb(writes.len(), one, many);
-    let (them, naming) = (word("it", "them"), Naming::of(world));
-    let held = |holders: &[Endpoint]| {
-        let have = verb(holders.len(), "has", "have");
-        format!("{} {have} {them}", List(holders))
-    };
-    match progress {
-        Progress::Unsent => {
-            let leave = word("it leaves", "they leave");
-            format!("{leave} with the next {}", heartbeat(world))
+/// What has come of writes in a row, and why: `it is lost, because …`. The headline names the writes instead of "it",
+/// and leaves out which servers still have a lost write.
+pub(crate) fn fate(
+    world: &World,
+    writes: &[DirectWrite],
+    fate: &Fate,
+    is_headline: bool,
+) -> String {
+    let [they, them, are, leave] = [
+        ("it", "they"),
+        ("it", "them"),
+        ("is", "are"),
+        ("leaves", "leave"),
+    ]
+    .map(|(one, many)| verb(writes.len(), one, many));
+    let subject = if is_headline { &values(writes) } else { they };
+    let held =
+        |all: &[Endpoint]| format!("{} {} {them}", List(all), verb(all.len(), "has", "have"));
+    match fate {
+        Fate::Unsent => format!("{subject} {leave} with the next {}", heartbeat(world)),
+        Fate::Open(holders) if holders.is_empty() => {
+            format!("{subject} {are} not committed so far, and no log has {them}")
         }
-        Progress::Committed => {
-            let places = places(naming, writes);
-            format!("{} committed as {places}", word("it was", "they were"))
+        Fate::Open(holders) => format!("{subject} {are} not committed so far. {}", held(holders)),
+        Fate::Hidden => "a snapshot hides the outcome".to_owned(),
+        Fate::Committed(confirmation) => {
+            let why = match *confirmation {
+                Confirmation::Counted {
+                    count,
+                    voters,
+                    do_all_vote,
+                } => {
+                    let noun = if do_all_vote { "servers" } else { "voters" };
+                    format!(": {count} of {voters} {noun} had confirmed {them}")
+                }
+                Confirmation::Uncounted => String::new(),
+                Confirmation::Inherited(leader) => {
+                    format!(": {leader} became leader with {them} in its history")
+                }
+            };
+            let places = places(Naming::of(world), writes);
+            format!("{subject} {are} committed as {places}{why}")
         }
-        Progress::Unknown => "a snapshot hides the outcome".to_owned(),
-        Progress::Open(holders) => {
-            let open = format!("{} not committed so far", word("it is", "they are"));
-            match &holders[..] {
-                [] => format!("{open}, and no log has {them}"),
-                holders => format!("{open}. {}", held(holders)),
-            }
+        Fate::Lost(loss, holders, deleter) => {
+            let why = match *loss {
+                Loss::Late(server) => {
+                    format!("{server} took {them} when a newer leader had already taken over")
+                }
+                Loss::Overruled {
+                    leader,
+                    had_majority,
+                } if had_majority => format!("{leader} became leader without {them}"),
+                Loss::Overruled { leader, .. } => {
+                    format!(
+                        "{they} never reached a majority and {leader} became leader without {them}"
+                    )
+                }
+                Loss::Unrecorded => format!("a later leader went on without {them}"),
+            };
+            let copies = match deleter {
+                Some(server) => format!(". {server} has deleted {them}"),
+                None if holders.is_empty() || is_headline => String::new(),
+                None => format!(". Only {}", held(holders)),
+            };
+            format!("{subject} {are} lost, because {why}{copies}")
         }
-        Progress::Overruled(holders) if holders.is_empty() => format!(
-            "{} lost: a later leader went on without {them}",
-            word("it is", "they are")
-        ),
-        Progress::Overruled(holders) => format!(
-            "{} never be committed, because a later leader has gone on without {them}. Only {}",
-            word("it will", "they will"),
-            held(&holders)
-        ),
     }
 }
 
@@ -160,99 +155,8 @@ pub(crate) fn lost(writes: &[DirectWrite]) -> String {
     )
 }
 
-/// The outcome of a direct write.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum WriteEnd {
-    Committed(Naming, Confirmation),
-    /// The reason, and the server that has since deleted the last copy.
-    Lost(Loss, Option<Endpoint>),
-}
-
-/// What a leader has committed a write by.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Confirmation {
-    Counted {
-        count: usize,
-        voters: usize,
-        do_all_vote: bool,
-    },
-    /// The leader is the only voter, the members are changing, or a variant miscounts.
-    Uncounted,
-    /// This new leader of Zab has committed its whole history.
-    Inherited(ServerId),
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Loss {
-    /// This server took the write when its successor had already gone on.
-    Late(ServerId),
-    Overruled {
-        leader: ServerId,
-        had_majority: bool,
-    },
-}
-
-impl WriteEnd {
-    /// The outcome of writes in a row, and its reason.
-    pub(crate) fn clauses(self, writes: &[DirectWrite]) -> (String, Option<String>) {
-        let [they, them, are] = [("it", "they"), ("it", "them"), ("is", "are")]
-            .map(|(one, many)| verb(writes.len(), one, many));
-        match self {
-            Self::Committed(naming, confirmation) => {
-                let why = match confirmation {
-                    Confirmation::Counted {
-                        count,
-                        voters,
-                        do_all_vote,
-                    } => {
-                        let noun = if do_all_vote { "servers" } else { "voters" };
-                        Some(format!("{count} of {voters} {noun} had confirmed {them}"))
-                    }
-                    Confirmation::Uncounted => None,
-                    Confirmation::Inherited(leader) => {
-                        Some(format!("{leader} became leader with {them} in its history"))
-                    }
-                };
-                (
-                    format!(
-                        "{} {are} committed as {}",
-                        values(writes),
-                        places(naming, writes)
-                    ),
-                    why,
-                )
-            }
-            Self::Lost(loss, deleter) => {
-                let why = match loss {
-                    Loss::Late(server) => {
-                        format!("{server} took {them} when a newer leader had already taken over")
-                    }
-                    Loss::Overruled {
-                        leader,
-                        had_majority: false,
-                    } => {
-                        format!(
-                            "{they} never reached a majority and {leader} became leader without {them}"
-                        )
-                    }
-                    Loss::Overruled { leader, .. } => {
-                        format!("{leader} became leader without {them}")
-                    }
-                };
-                let deletion = deleter.map(|server| format!(". {server} has deleted {them}"));
-                (lost(writes), Some(why + &deletion.unwrap_or_default()))
-            }
-        }
-    }
-}
-
-/// Adds the fate, the key and the entries of writes in a row to the line that tells their act.
-pub(crate) fn amend(
-    world: &World,
-    writes: &[DirectWrite],
-    progress: Progress,
-    line: &mut LineView,
-) {
+/// The first and the last column of writes in a row, in the picture of the logs.
+pub(super) fn columns(world: &World, writes: &[DirectWrite]) -> Option<(u64, u64)> {
     let column = |write: &DirectWrite| match Naming::of(world) {
         Naming::Zxid => crate::view::zab::place_of(world, Zxid::of_number(write.entry.position)),
         _ => write.entry.position,
@@ -260,7 +164,5 @@ pub(crate) fn amend(
     // A write that is lost has left its column to another entry.
     let is_logged = |write: &&DirectWrite| write.entry.is_in_log(world, write.server) == Some(true);
     let ends = writes.first().zip(writes.last().filter(is_logged));
-    line.why = Some(fate(world, writes, progress));
-    line.about.znode = key(world, writes);
-    line.about.entries = ends.map(|(first, last)| (column(first), column(last)));
+    ends.map(|(first, last)| (column(first), column(last)))
 }

@@ -1,0 +1,305 @@
+//! The words of each kind of row, and the headline that comes from them.
+
+use super::plain::effect_words;
+use super::{Clauses, List, Wording, acts, recipes, writes};
+use crate::client::{ClientFact, ConnectionEnd};
+use crate::explain::{Explain, Weight};
+use crate::raft::{ElectionReason, RaftFact};
+use crate::sentence::verb;
+use crate::server::{CloseReason, ServerFact};
+use crate::sim::{Fact, Record};
+use crate::time::Time;
+use crate::view::story::Run;
+use crate::view::story::record::news::{Detail, Incident};
+use crate::view::story::record::{Circumstance, Fate};
+use crate::view::story::rows::{Group, Reconnections, RequestRow, Row, Topic, WritesRow};
+use crate::view::{
+    About, Episode, LineView, News, NewsKind, Outcome, RowView, Subject, Tone, lines, sentence,
+};
+use crate::zookeeper::Response;
+
+impl<'a> Run<'a> {
+    /// The one pass in which a row gets its words.
+    pub(in crate::view::story) fn episode(self, row: &Row<'a>) -> Episode {
+        // A recipe's earlier steps are listed as the requests that they were.
+        let inner = |inner: &Row<'a>| match (&row.topic, inner.request()) {
+            (Topic::Reconnections(_), _) | (_, None) => self.episode(inner).row.line,
+            (_, Some(step)) => self.request(inner, step).row.line,
+        };
+        let mut inside: Vec<_> = row.inside.iter().map(inner).collect();
+        let mut episode = match &row.topic {
+            Topic::Moments(group) => self.moments(group),
+            Topic::Steps(group) => Episode::of(self.wording().row(group)),
+            Topic::Incident(incident) => self.incident(row, incident),
+            Topic::Command(place, facts) => {
+                let actor = acts::actor(!self.executions[*place].is_readers);
+                let text = acts::done(actor, &self.commands[*place].command);
+                let told = facts.as_ref().map(|facts| self.key_wording().row(facts));
+                let mut view = told.unwrap_or_else(|| view_of(row, Clauses::default()));
+                view.line.text = text;
+                Episode::of(view)
+            }
+            Topic::Request(request) => self.request(row, request),
+            Topic::RecipeStep(step) => {
+                let request = self.request(row, step);
+                inside.push(request.row.line.clone());
+                let previous = row.inside.last().and_then(Row::fact);
+                let words = (step.request.recipe.as_ref().zip(row.fact()))
+                    .map(|(call, fact)| recipes::step(call, fact, previous));
+                let text = format!("{} {}", step.request.id.client, words.unwrap_or_default());
+                Episode {
+                    row: request.row.saying((text, None)),
+                    outcome: Some(Outcome::Answered),
+                    ..request
+                }
+            }
+            Topic::Writes(writes) => self.writes(writes),
+            Topic::Reconnections(group) => self.reconnections(row, group),
+        };
+        if !row.unnotified.is_empty() {
+            let are = verb(row.unnotified.len(), "is", "are");
+            let clients = List(&row.unnotified);
+            let remark = format!("{clients} {are} not told: a watch fires once");
+            let reasons: Vec<_> = episode.row.line.why.into_iter().chain([remark]).collect();
+            episode.row.line.why = Some(reasons.join(". "));
+        }
+        Episode {
+            is_asked: row.is_asked,
+            undo: row.undo,
+            fact: row.fact().cloned(),
+            inside,
+            ..episode
+        }
+    }
+
+    /// Rows of [`Self::story`] as episodes: a script's acts are told as the script's, and the reader's can be undone.
+    pub(crate) fn episodes_of(self, rows: Vec<RowView>) -> Vec<Episode> {
+        let mut unclaimed = self.places_since(rows.first().map_or(Time::MAX, |row| row.line.time));
+        let episode = |mut row: RowView| {
+            let line = &mut row.line;
+            let mut acts = self.records_of(line.event).filter(|act| act.who.is_none());
+            let act = acts.find(|act| line.who.is_none() && lines::about(act) == line.about);
+            if let (Some(act), 1) = (act, row.facts) {
+                let wording = self.naming_the_script().plain_if(row.exact.is_some());
+                line.text = wording.act(act).unwrap_or(std::mem::take(&mut line.text));
+            }
+            let (is_caused, undo) = self.claim(line.event, &mut unclaimed);
+            Episode {
+                is_asked: is_caused && line.who.is_none(),
+                undo,
+                fact: act.map(|act| act.fact.clone()),
+                ..Episode::of(row)
+            }
+        };
+        rows.into_iter().map(episode).collect()
+    }
+
+    fn key_wording(self) -> Wording<'a> {
+        self.naming_the_script().plain_if(true)
+    }
+
+    fn moments(self, group: &Group<'a>) -> Episode {
+        use ElectionReason::{NoLeader, NoMajority, PreVotes, SilentLeader};
+        let mut row = self.key_wording().row(group);
+        // A campaign has no row once it is won, so the winner's row says how it began.
+        if let Fact::Raft(RaftFact::BecameLeader { .. }) = group.first().fact
+            && let Some(campaign) = self.campaign_before(group.first())
+            && let Fact::Raft(RaftFact::StoodForElection { reason, .. }) = campaign.fact
+            && let SilentLeader { .. } | NoLeader | NoMajority { .. } | PreVotes = reason
+        {
+            let why = |votes| format!("its election timer ran out, and then {votes}");
+            row.line.why = row.line.why.map(why);
+        }
+        let incident = self.outcomes.incident(group.first());
+        let incident = incident.filter(|incident| !incident.has_own_row());
+        Episode {
+            news: incident.map(|incident| news(incident, &group.records, &row.line)),
+            ..Episode::of(row)
+        }
+    }
+
+    fn incident(self, row: &Row<'a>, incident: &Incident) -> Episode {
+        let (record, wording) = (&incident.record, self.wording());
+        let mut view = view_of(row, wording.incident(incident));
+        let line = &mut view.line;
+        (line.cause, line.rule) = (record.cause, wording.line(record).rule);
+        let peer = record.fact.gist().peer;
+        (line.about.endpoints).extend(peer.filter(|peer| Some(*peer) != row.who));
+        line.tone = match incident.kind() {
+            NewsKind::Deleted | NewsKind::Repaired => Tone::Append,
+            _ => Tone::Vote,
+        };
+        Episode {
+            news: Some(news(incident, &[record], line)),
+            ..Episode::of(view)
+        }
+    }
+
+    fn request(self, row: &Row<'a>, own: &RequestRow<'a>) -> Episode {
+        let (request, answer) = (&own.request, row.fact().and_then(recipes::answer));
+        let (client, asked) = (request.id.client, &request.operation.text);
+        let mut view = if let Some(answer) = &own.answer {
+            self.key_wording().row(answer)
+        } else {
+            let (verb, result) = match &request.operation.answer {
+                Some((_, Ok(text) | Err(text))) => ("gets the answer to", format!(": {text}")),
+                None if request.ended.is_some() => ("never gets an answer to", String::new()),
+                None if own.is_unsent => ("waits for a connection, to send", String::new()),
+                None => ("waits for an answer to", String::new()),
+            };
+            view_of(row, (format!("{client} {verb} `{asked}`{result}"), None))
+        };
+        let line = &mut view.line;
+        line.time = row.time;
+        if let (Some((request, Ok(response))), true) = (answer, own.is_at_commit)
+            && let Some(effect) = effect_words(client, request, response)
+        {
+            line.text = effect;
+        }
+        if let (Some(judged), Outcome::Stale | Outcome::Violation) = (&request.judged, own.outcome)
+        {
+            line.why = Some(judged.reason());
+        }
+        let (key, is_write) = request.operation.key.clone().unzip();
+        line.about.znode = match answer {
+            // A sequential znode has a longer name than its request.
+            Some((_, Ok(Response::Created { path, .. }))) => Some(path.to_string()),
+            _ => key.or(line.about.znode.take()),
+        };
+        Episode {
+            subject: Subject::Request(request.id),
+            outcome: Some(own.outcome),
+            answered: request.answered(),
+            is_write: is_write == Some(true),
+            ..Episode::of(view)
+        }
+    }
+
+    fn writes(self, own: &WritesRow<'a>) -> Episode {
+        let (world, wording) = (self.world, self.key_wording());
+        let actor = acts::actor(wording.is_scripts(own.act.event));
+        let (server, values) = (own.writes[0].server, writes::values(own.writes));
+        let fate = writes::fate(world, own.writes, &own.fate, false);
+        let clauses = (format!("{actor} asked {server} for {values}"), Some(fate));
+        let mut row = wording.row(&Group::of(own.act)).saying(clauses);
+        row.facts = own.writes.len();
+        row.line.about.znode = writes::key(world, own.writes);
+        row.line.about.entries = writes::columns(world, own.writes);
+        let news = own.decided.map(|time| News {
+            time,
+            kind: match own.fate {
+                Fate::Committed(_) => NewsKind::Committed,
+                _ => NewsKind::Lost,
+            },
+            // The sentence begins with a key, which keeps its case.
+            text: format!("{}.", writes::fate(world, own.writes, &own.fate, true)),
+        });
+        Episode {
+            news,
+            is_write: true,
+            ..Episode::of(row)
+        }
+    }
+
+    fn reconnections(self, row: &Row<'a>, group: &Reconnections) -> Episode {
+        let first = self.episode(&row.inside[0]).row;
+        // The row has the time of its first client.
+        let span = group.last.since(row.time).as_millis() + 1;
+        let who = List(&group.clients);
+        let clauses = if group.is_loss {
+            let text = format!("{who} lose their connections within {span} ms");
+            (text, Some(self.shared_reasons(&row.inside)))
+        } else {
+            let rest = "of each other, and continue their sessions";
+            (
+                format!("{who} reconnect within {span} ms {rest}"),
+                first.line.why.clone(),
+            )
+        };
+        let mut view = first.saying(clauses);
+        view.line.about.endpoints.clone_from(&group.clients);
+        (view.all, view.facts, view.exact) = (group.clients.clone(), row.inside.len(), None);
+        Episode::of(view)
+    }
+
+    /// The reasons for lost connections, in words that several clients can share. Each cause is told once.
+    fn shared_reasons(self, rows: &[Row<'a>]) -> String {
+        #[derive(PartialEq)]
+        enum Cause<'a> {
+            Silence,
+            LeaderChange,
+            Closed(crate::ids::ServerId, CloseReason),
+            Other(ConnectionEnd, Option<&'a Circumstance>),
+        }
+        let (mut causes, mut reasons) = (Vec::new(), Vec::new());
+        for record in rows.iter().filter_map(Row::record) {
+            let Fact::Client(ClientFact::Disconnected { end, .. }) = record.fact else {
+                continue;
+            };
+            let cause = match self.outcomes.circumstance(record) {
+                _ if end == ConnectionEnd::Silent => Cause::Silence,
+                Some(Circumstance::Closed(
+                    server,
+                    Fact::Server(ServerFact::ClosedConnection { reason, .. }),
+                )) => match reason {
+                    CloseReason::NoLeader | CloseReason::LeaderFound => Cause::LeaderChange,
+                    _ => Cause::Closed(*server, *reason),
+                },
+                other => Cause::Other(end, other),
+            };
+            reasons.extend(match cause {
+                _ if causes.contains(&cause) => continue,
+                Cause::Silence => Some(
+                    "a client leaves a server that is silent for two thirds of its session timeout"
+                        .into(),
+                ),
+                Cause::LeaderChange => Some(
+                    "a server closes its connections when it loses or changes its leader".into(),
+                ),
+                _ => self.key_wording().line(record).why,
+            });
+            causes.push(cause);
+        }
+        reasons.join("; ")
+    }
+}
+
+/// The headline of an incident, from the `line` of its row. It may be shorter than the row, but has no other reason.
+fn news(incident: &Incident, records: &[&Record], line: &LineView) -> News {
+    let text = match (&incident.detail, &line.why) {
+        (Detail::Elected(_), _) | (_, None) => sentence(&line.text),
+        (Detail::Expired(session), Some(why)) => sentence(&format!("{session} has expired: {why}")),
+        (_, Some(why)) => sentence(&format!("{}: {why}", line.text)),
+    };
+    let kind = incident.kind();
+    // Deletions that share a row are true from the last one on.
+    let record = records.last().filter(|_| kind == NewsKind::Deleted);
+    let time = record.map_or(line.time, |last| last.time);
+    News { time, kind, text }
+}
+
+/// A row that no fact tells.
+fn view_of(row: &Row<'_>, (text, why): Clauses) -> RowView {
+    let all = Vec::from_iter(row.who);
+    let line = LineView {
+        event: row.event,
+        time: row.time,
+        who: row.who,
+        tone: Tone::Client,
+        text,
+        why,
+        rule: None,
+        weight: Weight::Turn,
+        cause: None,
+        about: About {
+            endpoints: all.clone(),
+            ..About::default()
+        },
+    };
+    RowView {
+        line,
+        all,
+        facts: 1,
+        exact: None,
+    }
+}
