@@ -14,6 +14,7 @@
 #[cfg(test)]
 mod cause_tests;
 mod episode;
+pub(crate) mod line;
 pub(crate) mod record;
 pub(crate) mod rows;
 #[cfg(test)]

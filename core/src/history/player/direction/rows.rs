@@ -14,7 +14,7 @@ use crate::sentence::About;
 use crate::sim::{Fact, Record, WorldFact};
 use crate::sorting::SharedSort;
 use crate::view::causes::{Request, Trace};
-use crate::view::lines;
+use crate::view::story::line::about;
 use crate::view::story::record::Session;
 use crate::view::story::rows::{Group, fold};
 use crate::view::story::words::steps::{Act, Step};
@@ -173,7 +173,7 @@ impl<'a> Rows<'a> {
                 };
                 // A script sets timers and disks to stage what follows, and that is the news.
                 if let Some(act) = act.filter(|act| is_own || act.is_fault()) {
-                    add(act, lines::about(record).endpoints);
+                    add(act, about(record).endpoints);
                 }
             }
         }

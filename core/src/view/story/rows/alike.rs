@@ -11,7 +11,7 @@ use crate::server::ServerFact;
 use crate::sim::{BodyKind, Death, Fact, Record, World, WorldFact};
 use crate::sorting::SharedSort;
 use crate::view::story::words::recipes::answer;
-use crate::view::{About, lines};
+use crate::view::{About, story::line};
 use crate::zab::{ServerState, SyncPlan, ZabFact};
 use crate::zookeeper::Response;
 
@@ -80,7 +80,7 @@ impl<'a> Group<'a> {
 
     /// Everything that the row speaks of, beginning with its first actor.
     pub(crate) fn about(&self) -> About {
-        let mut about = lines::about(self.first());
+        let mut about = line::about(self.first());
         let others = self
             .actors
             .iter()

@@ -9,12 +9,12 @@ use crate::sentence::verb;
 use crate::server::{CloseReason, ServerFact};
 use crate::sim::{Fact, Record};
 use crate::time::Time;
-use crate::view::story::Run;
 use crate::view::story::record::news::{Detail, Incident};
 use crate::view::story::record::{Circumstance, Fate};
 use crate::view::story::rows::{Group, Reconnections, RequestRow, Row, Topic, WritesRow};
+use crate::view::story::{Run, line::about};
 use crate::view::{
-    About, Episode, LineView, News, NewsKind, Outcome, RowView, Subject, Tone, lines, sentence,
+    About, Episode, LineView, News, NewsKind, Outcome, RowView, Subject, Tone, sentence,
 };
 use crate::zookeeper::Response;
 
@@ -78,7 +78,7 @@ impl<'a> Run<'a> {
         let episode = |mut row: RowView| {
             let line = &mut row.line;
             let mut acts = self.records_of(line.event).filter(|act| act.who.is_none());
-            let act = acts.find(|act| line.who.is_none() && lines::about(act) == line.about);
+            let act = acts.find(|act| line.who.is_none() && about(act) == line.about);
             if let (Some(act), 1) = (act, row.facts) {
                 let wording = self.naming_the_script().plain_if(row.exact.is_some());
                 line.text = wording.act(act).unwrap_or(std::mem::take(&mut line.text));
