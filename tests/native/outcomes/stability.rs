@@ -5,7 +5,7 @@ use quorumscope_core::raft::RaftFact;
 use quorumscope_core::search::Dice;
 use quorumscope_core::sim::Fact;
 use quorumscope_core::time::Duration;
-use quorumscope_core::view::{Episode, NewsKind, Outcome, Scope};
+use quorumscope_core::view::{Episode, LineView, NewsKind, Outcome, Scope};
 use quorumscope_core::zab::ZabFact;
 
 use super::{episodes, random, story};
@@ -46,6 +46,8 @@ fn is_open(episode: &Episode, player: &Player) -> bool {
 fn has_grown(later: &Episode, earlier: &Episode) -> bool {
     let (own, row) = (&later.row, &earlier.row);
     let kind = |episode: &Episode| episode.news().map(|news| news.kind);
+    // A recipe's step, which names a znode, moves on to the row of the recipe's result.
+    let is_kept = |line: &LineView| line.about.znode.is_some() || later.inside.contains(line);
     let tells_it = match later.direct_write().zip(earlier.direct_write()) {
         Some((last, old)) => {
             let first = |last: u32, facts: usize| last as usize - facts;
@@ -65,10 +67,7 @@ fn has_grown(later: &Episode, earlier: &Episode) -> bool {
         None => {
             later.fact() == earlier.fact()
                 && row.all.iter().all(|actor| own.all.contains(actor))
-                && earlier
-                    .inside
-                    .iter()
-                    .all(|line| later.inside.contains(line))
+                && earlier.inside.iter().all(is_kept)
                 && (own.line.rule, own.line.about.entries)
                     == (row.line.rule, row.line.about.entries)
                 && (own.line.text == row.line.text
