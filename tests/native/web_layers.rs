@@ -23,6 +23,55 @@ const WEB_LAYERS: &[&[&str]] = &[
 /// Keeps released paths, which no code of `panels` uses.
 const RE_EXPORT: &str = "pub use crate::compat::panels::*;";
 
+/// What leads to Yew or to the browser.
+const BROWSER: [&str; 6] = [
+    "yew",
+    "web_sys",
+    "js_sys",
+    "wasm_bindgen",
+    "gloo",
+    "crate::browser",
+];
+
+/// The only such imports in `state`, none of them in the controller. Released types have Yew's `Callback` and `AttrValue`,
+/// which need no browser. `browser/fake.rs` stands in for the clocks and the storage.
+const ALLOWED: [(&str, &str); 9] = [
+    ("beside.rs", "use yew::Callback;"),
+    ("snapshot.rs", "use yew::AttrValue;"),
+    ("disaster.rs", "use crate::browser::frames::millis;"),
+    ("disaster.rs", "use crate::browser::clock;"),
+    ("sweep.rs", "use crate::browser::clock;"),
+    ("model/opening.rs", "use crate::browser::clock;"),
+    ("library/mod.rs", "use crate::browser::{Date, Math};"),
+    ("library/mod.rs", "use crate::browser::storage::Store;"),
+    (
+        "library/limits.rs",
+        "use crate::browser::storage::{Refusal, Store};",
+    ),
+];
+
+#[test]
+fn the_controller_and_its_state_import_neither_yew_nor_the_browser() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/src");
+    let files = sources(&root.join("state"));
+    assert!(files.contains(&root.join("state/controller/mod.rs")));
+    let mut found = Vec::new();
+    for file in &files {
+        let name = file.strip_prefix(root.join("state")).unwrap();
+        let text = fs::read_to_string(file).unwrap();
+        for (number, line) in (1..).zip(text.lines().map(str::trim)) {
+            let is_exempt = line.starts_with("//")
+                || ALLOWED
+                    .iter()
+                    .any(|(own, import)| name == Path::new(own) && line == *import);
+            if !is_exempt && BROWSER.iter().any(|word| line.contains(word)) {
+                found.push(format!("{}:{number}: {line}", file.display()));
+            }
+        }
+    }
+    assert!(found.is_empty(), "\n{}", found.join("\n"));
+}
+
 #[test]
 fn a_folder_of_the_page_imports_only_the_folders_below_it() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/src");

@@ -25,8 +25,19 @@ pub mod run {
 
     /// The search for a short run that shows what happens without a rule.
     pub mod disaster {
-        pub use crate::app::search::find;
+        use std::rc::Rc;
+
+        use crate::app::shell::Shell;
         pub use crate::state::disaster::*;
+        use crate::state::model::{Complaint, Model};
+
+        /// Begins to search among the runs of a cluster like that of `model`.
+        pub fn find(shell: &Rc<Shell>, model: &mut Model) -> Result<(), Complaint> {
+            // The element starts the search when it next refreshes, and the caller still holds its model.
+            let shell = shell.clone();
+            yew::platform::spawn_local(async move { shell.changed() });
+            start(model, None)
+        }
     }
 }
 

@@ -13,18 +13,17 @@ use web_sys::HtmlElement;
 use yew::{AppHandle, Callback};
 
 use super::root::{App, AppProps, Msg};
-use super::search;
 use super::shell::Shell;
 use crate::browser::frames::{clock, millis};
 use crate::browser::input_queue;
-use crate::input::face::Face;
 use crate::input::intent;
-use crate::input::settings::{self, Attribute};
+use crate::input::settings::Attribute;
 use crate::state::action::Action;
 use crate::state::desk::Theme;
+use crate::state::disaster;
+use crate::state::launch::launch;
 use crate::state::model::{Model, Notice};
 use crate::state::playback::Speed;
-use crate::state::scenarios::{PLAIN, SCENARIOS};
 
 /// The longest stretch that can be asked for at once, in milliseconds: what the command language
 /// allows for a run.
@@ -55,7 +54,7 @@ pub fn nearest(word: &str, names: Vec<String>) -> Option<String> {
 #[cfg(feature = "full")]
 #[wasm_bindgen(js_name = scenarioNames)]
 pub fn scenario_names() -> Vec<String> {
-    SCENARIOS
+    crate::state::scenarios::SCENARIOS
         .iter()
         .map(|scenario| scenario.file.to_owned())
         .collect()
@@ -75,45 +74,7 @@ pub fn mount(
     settings: Vec<String>,
 ) -> Handle {
     let attributes = pairs(settings);
-    let shared = settings::from_fragment(fragment);
-    let does_nothing = || script::parse(script).is_ok_and(|read| read.steps.is_empty());
-    let shipped = || {
-        let title = script
-            .lines()
-            .find_map(|line| line.strip_prefix("title "))?
-            .trim()
-            .trim_matches('"');
-        SCENARIOS
-            .iter()
-            .map(|scenario| scenario.title)
-            .find(|known| *known == title)
-    };
-    let scenario = does_nothing()
-        .then_some(PLAIN)
-        .or_else(|| (crate::FULL && show == "laboratory").then(shipped)?);
-    let scenario = scenario.filter(|_| shared.is_none());
-    let mut model = match shared {
-        None => {
-            let mut model = Model::open(script, &attributes);
-            model.begin_at(&start);
-            model
-        }
-        Some(Ok(shared)) => {
-            let mut model = Model::open(&shared.script, &[]);
-            model.let_undo_recording();
-            if start.is_empty() {
-                model.meet(shared.at);
-            } else {
-                model.begin_at(&start);
-            }
-            model
-        }
-        Some(Err(notice)) => Model::with_notice(notice),
-    };
-    let (face, notice) = Face::read(show);
-    if let Some(notice) = notice {
-        model.notify(notice);
-    }
+    let (model, desk) = launch(script, fragment, show, &start, &attributes);
     let theme = host
         .get_attribute("theme")
         .and_then(|name| Theme::named(&name))
@@ -131,9 +92,9 @@ pub fn mount(
     super::live::attach(&shell);
     let props = AppProps {
         shell: shell.clone(),
-        face,
+        face: desk.face,
         theme,
-        scenario,
+        scenario: desk.scenario,
     };
     let app = yew::Renderer::<App>::with_root_and_props(shell.root.clone().unchecked_into(), props)
         .render();
@@ -191,7 +152,7 @@ impl Handle {
         let start = self.shell.start.borrow().clone();
         let outcome = if crate::FULL && line.trim() == "find disaster" {
             let mut model = self.shell.model.borrow_mut();
-            search::find(&self.shell, &mut model).map(|()| String::new())
+            disaster::start(&mut model, None).map(|()| String::new())
         } else {
             self.shell.model.borrow_mut().follow_link(line, &start)
         };
@@ -260,10 +221,7 @@ impl Handle {
 
     /// Shows other parts, as the attribute `show` says them.
     pub fn show(&self, show: &str) {
-        let (face, notice) = Face::read(show);
-        if let Some(notice) = notice {
-            self.shell.model.borrow_mut().notify(notice);
-        }
+        let face = self.shell.model.borrow_mut().read_face(show);
         self.shell.tell(Msg::Do(Action::Face(face)));
     }
 
@@ -422,23 +380,7 @@ impl Handle {
     /// Starts over with the run of a shared link.
     #[wasm_bindgen(js_name = loadFragment)]
     pub fn load_fragment(&self, fragment: &str) -> Result<(), JsError> {
-        let Some(shared) = settings::from_fragment(fragment) else {
-            return Ok(());
-        };
-        let mut model = self.shell.model.borrow_mut();
-        let loaded = match shared {
-            Ok(shared) => model.load(&shared.script, &[]).map(|()| {
-                model.let_undo_recording();
-                model.meet(shared.at);
-                model.mark_fresh(None, true);
-            }),
-            Err(mut notice) => {
-                notice.title.push_str(" The run goes on as it was.");
-                model.notify(notice.clone());
-                Err(notice)
-            }
-        };
-        drop(model);
+        let loaded = self.shell.model.borrow_mut().load_fragment(fragment);
         self.shell.changed();
         loaded.map_err(|notice| thrown(&notice))
     }

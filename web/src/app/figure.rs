@@ -3,13 +3,12 @@
 use std::rc::Rc;
 
 use quorumscope_core::history::Direction;
-use quorumscope_core::view::{About, Part, Sentence, View};
+use quorumscope_core::view::View;
 use web_sys::HtmlAnchorElement;
 use yew::prelude::*;
 
 use super::pictures;
-use super::root::App;
-use super::shell::Shell;
+use super::screen::Screen;
 use crate::FULL;
 use crate::input::face::Parts;
 use crate::input::intent::Intent;
@@ -30,54 +29,28 @@ use crate::pictures::log::LogGrid;
 use crate::pictures::registry::Room;
 use crate::pictures::ring::Stage;
 use crate::state::action::{Action, Favourite};
-use crate::state::model::{Model, Performance};
-use crate::state::snapshot::Snapshot;
-
-impl App {
-    /// Gives a figure's headline to its current step, or else to the subject that its author has named.
-    pub(super) fn headline(&mut self, model: &Model, shell: &Shell, taken: &mut Snapshot) {
-        let cue = model.performance().map(Performance::cue);
-        if let Some(cue) = cue {
-            taken.state = cue.sentences();
-        } else if let Some(subject) = shell.host.get_attribute("subject") {
-            Sentence::lead_with(&mut taken.state, &Part::named_in(&subject));
-        }
-        // The pointer lights things up, too. Its light stays unless the step changes.
-        let marked = cue.map(|cue| Rc::new(cue.about.clone()));
-        if marked != self.marked || *self.desk.light == About::default() {
-            if let Some(light) = marked
-                .clone()
-                .or(self.marked.as_ref().map(|_| Rc::default()))
-            {
-                self.desk.light = light;
-            }
-            self.marked = marked;
-        }
-    }
-}
+use crate::state::model::Model;
 
 /// The whole figure.
-pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
-    let model = shell.model.borrow();
-    let (desk, shown, on) = (&app.desk, &app.snapshot, &app.on);
+pub(crate) fn figure(screen: &Screen, model: &Model, parts: Parts, offers_request: bool) -> Html {
+    let (desk, shown, on) = (&screen.desk, &screen.snapshot, &screen.on);
     let playing = model.playback.playing;
     let (notices, warnings) = (model.notices(), model.warnings());
     let performance = model.performance();
-    let offers_request = app.offers_request(shell);
     let stage = html! {
         if parts.ring {
             <section class="room-stage" role="group" aria-label="Cluster">
-                <Stage view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing} menus=true on={app.on_intent.clone()} />
+                <Stage view={screen.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing} menus=true on={screen.on_intent[0].clone()} />
             </section>
         }
     };
     let has_picture = FULL
-        && app
+        && screen
             .pictures
             .shown()
             .any(|picture| picture.room != Room::Tables);
     let has_others = has_picture || parts.board || parts.time || parts.tree || parts.story;
-    let is_pair = FULL && parts.ring && app.inside.shown.view.is_some() && !has_others;
+    let is_pair = FULL && parts.ring && screen.inside.shown.view.is_some() && !has_others;
     let class = classes!(
         "figure",
         performance.map(|_| "directed"),
@@ -85,19 +58,19 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
         shown.has_open_question.then_some("unanswered"),
     );
     html! {
-        <section {class} tabindex="-1" ref={app.root.clone()} role="group" aria-label={app.summary()}>
+        <section {class} tabindex="-1" ref={screen.root.clone()} role="group" aria-label={screen.summary()}>
             if !(notices.is_empty() && warnings.is_empty() && shown.failures.is_empty()) {
                 <div class="notices">
                     { warning_bar(&warnings, on) }
                     <NoticeBar notices={notices.to_vec()} failures={shown.failures.clone()} on={on.clone()} />
                 </div>
             }
-            { disaster::variant_notice(&model, Html::default()) }
+            { disaster::variant_notice(model, Html::default()) }
             { for violated(&shown.view) }
             if FULL {
                 // The author's own run needs no warning, but the reader's experiments would mislead.
                 if model.player().is_edited() {
-                    { disaster::behaviour_notice(&model) }
+                    { disaster::behaviour_notice(model) }
                 }
                 { for model.disaster.as_ref().map(|disaster| disaster::strip(disaster, on)) }
             }
@@ -108,42 +81,42 @@ pub(crate) fn figure(app: &App, parts: Parts, shell: &Rc<Shell>) -> Html {
                 <StateLine shown={shown.clone()} on={on.clone()} clients={performance.is_none() && parts.tree && !(parts.clients || parts.history || parts.disk || parts.revisions)} />
             }
             <div class={classes!("parts", is_pair.then_some("ring-and-inside"))}>
-                { if FULL { pictures::with_board(app, super::inside::around(app, stage)) } else { stage } }
-                { below(app, parts) }
+                { if FULL { pictures::with_board(screen, super::inside::around(screen, stage)) } else { stage } }
+                { below(screen, parts) }
             </div>
             <footer class="bar">
-                <End last=false asks={shown.asks()} {playing} shell={shell.clone()} on={on.clone()} />
+                <Start asks={shown.asks()} {playing} on={on.clone()} />
                 if offers_request {
-                    { request_buttons(app) }
+                    { request_buttons(screen) }
                 }
                 if let Some(performance) = performance {
-                    <Steps direction={performance.direction.clone()} step={performance.step} on={app.on_intent.clone()} />
+                    <Steps direction={performance.direction.clone()} step={performance.step} on={screen.on_intent[0].clone()} />
                 } else {
-                    <Scrubber shown={shown.clone()} now={app.view.time} on={on.clone()} />
+                    <Scrubber shown={shown.clone()} now={screen.view.time} on={on.clone()} />
                 }
-                <time translate="no">{ clock(app.view.time) }</time>
-                <End last=true asks=false playing=false shell={shell.clone()} on={on.clone()} />
+                <time translate="no">{ clock(screen.view.time) }</time>
+                <End folder={screen.folder.clone()} address={screen.address.clone()} on={on.clone()} />
             </footer>
             if desk.menu.is_some() {
-                <ContextMenu menu={desk.menu.clone()} offers={menu(app, offers_request)} refused={desk.refused.clone()} brief=true on={on.clone()} />
+                <ContextMenu menu={desk.menu.clone()} offers={menu(screen, offers_request)} refused={desk.refused.clone()} brief=true on={on.clone()} />
             }
-            <p class="unseen" aria-live="polite">if let Some(performance) = performance { { &performance.cue().text } } else { { app.narrator.text() } }</p>
+            <p class="unseen" aria-live="polite">if let Some(performance) = performance { { &performance.cue().text } } else { { screen.narrator.text() } }</p>
         </section>
     }
 }
 
-fn request_buttons(app: &App) -> Html {
+fn request_buttons(screen: &Screen) -> Html {
     let usual = html! {
         <button key="request" type="button" class="request" data-act="request" title="Add one entry to the leader's log (C)"
-            onclick={app.on.reform(|_: MouseEvent| Action::Do(Favourite::Write))}>{ "Request" }</button>
+            onclick={screen.on.reform(|_: MouseEvent| Action::Do(Favourite::Write))}>{ "Request" }</button>
     };
-    let rivals = cluster::rivals(&app.view, app.desk.selected_server());
-    request::buttons(usual, &rivals, &app.on)
+    let rivals = cluster::rivals(&screen.view, screen.desk.selected_server());
+    request::buttons(usual, &rivals, &screen.on)
 }
 
 /// The offers of the open menu. Request is among them only in a figure that offers it.
-fn menu(app: &App, offers_request: bool) -> Vec<Offer> {
-    let view = &app.view;
+fn menu(screen: &Screen, offers_request: bool) -> Vec<Offer> {
+    let view = &screen.view;
     let is_request = |offer: &Offer| {
         let mut requests = view
             .servers
@@ -151,38 +124,38 @@ fn menu(app: &App, offers_request: bool) -> Vec<Offer> {
             .filter_map(|own| server::request(view, own));
         requests.any(|request| request.line == offer.line)
     };
-    let offers = app.snapshot.menu.iter().cloned();
+    let offers = screen.snapshot.menu.iter().cloned();
     offers
         .filter(|offer| offers_request || !is_request(offer))
         .collect()
 }
 
 /// The parts below the ring.
-fn below(app: &App, parts: Parts) -> Html {
-    let (desk, shown, on) = (&app.desk, &app.snapshot, &app.on);
+fn below(screen: &Screen, parts: Parts) -> Html {
+    let (desk, shown, on) = (&screen.desk, &screen.snapshot, &screen.on);
     html! {
         <>
             if FULL {
-                { for pictures::room(app) }
-                { for super::inside::part(app) }
+                { for pictures::room(screen) }
+                { for super::inside::part(screen) }
             }
-            if let Some(diagram) = app.scribe.diagram.clone().filter(|_| FULL && parts.time) {
+            if let Some(diagram) = screen.diagram.shown.clone().filter(|_| FULL && parts.time) {
                 <section class="room-time" role="group" aria-label="Time">
-                    <TimeDiagram {diagram} now={app.view.time} runs={app.view.protocol} lit={desk.light.clone()} on={on.clone()} />
+                    <TimeDiagram {diagram} now={screen.view.time} runs={screen.view.protocol} lit={desk.light.clone()} on={on.clone()} />
                 </section>
             }
-            if parts.log && app.view.scene.is_none() {
+            if parts.log && screen.view.scene.is_none() {
                 <section class={classes!("room-logs", parts.yields.then_some("yields"))} role="group" aria-label="Logs">
                     <LogGrid
-                        view={app.view.clone()}
+                        view={screen.view.clone()}
                         selected={desk.selected.clone()}
                         lit={desk.light.clone()}
                         menus=true
-                        on={app.on_intent.clone()}
-                        first={app.log_first()}
+                        on={screen.on_intent[0].clone()}
+                        first={screen.log_first()}
                         count={desk.log.count}
                         follow={desk.log.follow}
-                        on_scroll={app.on_window.clone()}
+                        on_scroll={screen.on_window[0].clone()}
                     />
                 </section>
             }
@@ -239,57 +212,66 @@ fn Steps(props: &StepsProps) -> Html {
 /// Back to where it began.
 const AGAIN: &str = "M7 2a5 5 0 1 0 5 5h-1.8A3.2 3.2 0 1 1 7 3.8V6l3.6-3.1L7 0z";
 
-/// What stands beside the tape of a figure. It is drawn anew only when one of these changes, and not with the
-/// time.
+fn button(
+    class: &'static str,
+    label: &'static str,
+    path: &'static str,
+    disabled: bool,
+    onclick: Callback<MouseEvent>,
+) -> Html {
+    html! { <button type="button" {class} {disabled} aria-label={label} title={label} {onclick}>{ icon(path) }</button> }
+}
+
 #[derive(Properties, PartialEq)]
-struct EndProps {
-    /// Whether it is the end on the right.
-    last: bool,
+struct StartProps {
     playing: bool,
-    /// Whether a question waits for its answer.
+    /// Whether a question waits for its answer. Time waits for it, too.
     asks: bool,
-    shell: Rc<Shell>,
     on: Callback<Action>,
 }
 
-/// Play and start again on the left; full screen and the way to the laboratory on the right.
+/// Play and Start again. Both ends of the bar are components, so that they are not drawn anew with the time.
 #[function_component]
-fn End(props: &EndProps) -> Html {
-    let link = use_node_ref();
-    let button = |class: &'static str, label: &'static str, path: &'static str, action: Action| {
-        let onclick = props.on.reform(move |_: MouseEvent| action.clone());
-        // Time waits for the answer.
-        let disabled = props.asks && class == "play";
-        html! { <button type="button" {class} {disabled} aria-label={label} title={label} {onclick}>{ icon(path) }</button> }
-    };
-    if props.last {
-        return html! { <>{ button("fill", "Full screen", CORNERS, Action::FullScreen) }{ laboratory(&props.shell, &link) }</> };
-    }
-    let (label, path) = if props.playing {
+fn Start(StartProps { playing, asks, on }: &StartProps) -> Html {
+    let (label, path) = if *playing {
         ("Pause", PAUSE)
     } else {
         ("Play", PLAY)
     };
-    html! { <>{ button("play", label, path, Action::Toggle) }{ button("again", "Start again", AGAIN, Action::Again) }</> }
+    html! {
+        <>
+            { button("play", label, path, *asks, on.reform(|_| Action::Toggle)) }
+            { button("again", "Start again", AGAIN, false, on.reform(|_| Action::Again)) }
+        </>
+    }
 }
 
-/// A link to this very run. It is written when a hand comes near: a run has no short name, and to
+#[derive(Properties, PartialEq)]
+struct EndProps {
+    folder: AttrValue,
+    address: Callback<(), String>,
+    on: Callback<Action>,
+}
+
+/// Full screen, and a link to this very run. The link is written when a hand comes near: a run has no short name, and to
 /// make one at each frame would cost more than the drawing.
-fn laboratory(shell: &Rc<Shell>, link: &NodeRef) -> Html {
+#[function_component]
+fn End(props: &EndProps) -> Html {
+    let link = use_node_ref();
     let write = {
-        let (shell, link) = (shell.clone(), link.clone());
-        move || {
+        let (address, link) = (props.address.clone(), link.clone());
+        Callback::from(move |()| {
             if let Some(link) = link.cast::<HtmlAnchorElement>() {
-                link.set_href(&shell.link());
+                link.set_href(&address.emit(()));
             }
-        }
+        })
     };
-    let (near, focused) = (write.clone(), write.clone());
     html! {
-        <a class="lab" ref={link.clone()} href={format!("{}laboratory.html", shell.folder())} target="_blank"
-            title="Open exactly this run with all instruments"
-            onpointerdown={move |_: PointerEvent| write()}
-            onpointerover={move |_: PointerEvent| near()}
-            onfocusin={move |_: FocusEvent| focused()}><span>{ "Laboratory " }</span>{ "↗" }</a>
+        <>
+            { button("fill", "Full screen", CORNERS, false, props.on.reform(|_| Action::FullScreen)) }
+            <a class="lab" ref={link} href={format!("{}laboratory.html", props.folder)} target="_blank"
+                title="Open exactly this run with all instruments" onpointerdown={write.reform(drop)} onpointerover={write.reform(drop)}
+                onfocusin={write.reform(drop)}><span>{ "Laboratory " }</span>{ "↗" }</a>
+        </>
     }
 }

@@ -1,15 +1,12 @@
 //! How the page is laid out: what stands where, not how it looks.
 
-use std::rc::Rc;
-
 use quorumscope_core::script::Protocol;
 use quorumscope_core::spec::Ability;
 use yew::prelude::*;
 
 use super::lower_pane::{hidden_diagram, log_ends, lower};
 use super::pictures;
-use super::root::App;
-use super::shell::Shell;
+use super::screen::Screen;
 use super::side_by_side;
 use crate::dialogs::help::Help;
 use crate::dialogs::share::{Laboratory, Share};
@@ -33,7 +30,7 @@ use crate::panels::story::Story;
 use crate::panels::tabs::Tabs;
 use crate::panels::transport::Transport;
 use crate::panels::{disaster, lamps};
-use crate::pictures::ring::{Stage, Ticker};
+use crate::pictures::ring::{Stage, Ticker, explained};
 use crate::state::action::{Action, Tab};
 use crate::state::desk::{Desk, Dialog, Refusal};
 use crate::state::model::Model;
@@ -43,12 +40,11 @@ use crate::state::what_if::WhatIf;
 use crate::widgets::divider::{Divider, Split};
 
 /// The whole element.
-pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
-    let model = shell.model.borrow();
-    let desk = &app.desk;
-    let on = &app.on;
+pub(crate) fn page(screen: &Screen, model: &Model) -> Html {
+    let desk = &screen.desk;
+    let on = &screen.on;
     let drawer = desk.drawer.then_some("open");
-    let (view, is_alone) = (&app.view, app.beside.is_none());
+    let (view, is_alone) = (&screen.view, screen.beside.is_none());
     let class = classes!(
         "qs",
         (desk.editing.is_some() && desk.shown_pane == Some(Pane::Log)).then_some("editing"),
@@ -56,27 +52,28 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
         (is_alone && !offers::has_operations(view)).then_some("has-processes"),
         (is_alone && desk.shown_pane != Some(Pane::Sweep)).then_some("has-ring"),
         desk.selected.as_ref().map(|_| "has-selection"),
-        app.snapshot.has_open_question.then_some("unanswered"),
-        app.snapshot.quiz.as_ref().map(|_| "has-quiz"),
+        screen.snapshot.has_open_question.then_some("unanswered"),
+        screen.snapshot.quiz.as_ref().map(|_| "has-quiz"),
         (model.disaster.is_some() && view.clients.is_empty()).then_some("has-disaster"),
     );
-    let words = html! { <Lesson shown={app.snapshot.clone()} playing={model.playback.playing} scenario={desk.scenario} on={on.clone()} /> };
-    let (lesson, quiz) = match app.snapshot.quiz {
+    let words = html! { <Lesson shown={screen.snapshot.clone()} playing={model.playback.playing} scenario={desk.scenario} on={on.clone()} /> };
+    let (lesson, quiz) = match screen.snapshot.quiz {
         Some(_) => (Html::default(), words),
         None => (words, Html::default()),
     };
-    let pane = if app.room.shows_clients {
+    let says = (desk.menu.as_ref()).and_then(|menu| explained(&screen.snapshot.view, &menu.target));
+    let pane = if screen.desk.in_clients_view {
         Some(CLIENTS)
     } else {
         desk.shown_pane.map(Pane::word)
     };
     html! {
-        <section {class} tabindex="-1" ref={app.root.clone()} aria-label={app.summary()} data-drawer={drawer} data-pane={pane} data-beside={app.beside.is_some().then_some("")}>
+        <section {class} tabindex="-1" ref={screen.root.clone()} aria-label={screen.summary()} data-drawer={drawer} data-pane={pane} data-beside={screen.beside.is_some().then_some("")}>
                 <Header
-                    folder={shell.folder()}
-                    protocol={app.view.protocol}
+                    folder={screen.folder.clone()}
+                    protocol={screen.view.protocol}
                     beside={model.is_compared()}
-                    servers={app.view.servers.len()}
+                    servers={screen.view.servers.len()}
                     scenario={desk.scenario}
                     theme={desk.theme}
                     drawer={desk.drawer}
@@ -86,51 +83,51 @@ pub(crate) fn page(app: &App, shell: &Rc<Shell>) -> Html {
             <div class="strips">
                 <slot name="live-notice"></slot>
                 { warning_bar(&model.warnings(), on) }
-                <NoticeBar notices={model.notices().to_vec()} failures={app.snapshot.failures.clone()} on={on.clone()} />
-                { disaster::strips(&model, on) }
+                <NoticeBar notices={model.notices().to_vec()} failures={screen.snapshot.failures.clone()} on={on.clone()} />
+                { disaster::strips(model, on) }
                 { lesson }
             </div>
-            { match &app.beside {
-                Some(beside) => super::inside::offered(app, side_by_side::rooms(app, beside, model.playback.playing)),
+            { match &screen.beside {
+                Some(beside) => super::inside::offered(screen, side_by_side::rooms(screen, beside, model.playback.playing)),
                 None => html! {
                     <>
                         if offers::has_cards(view) && desk.shown_pane != Some(Pane::Sweep) {
-                            <Views shows_clients={app.room.shows_clients} on={on.clone()} />
+                            <Views shows_clients={screen.desk.in_clients_view} on={on.clone()} />
                         }
-                        <StateLine shown={app.snapshot.clone()} on={on.clone()} />
-                        { rooms(app, &model) }
+                        <StateLine shown={screen.snapshot.clone()} on={on.clone()} />
+                        { rooms(screen, model) }
                     </>
                 },
             } }
-            if !app.snapshot.has_open_question {
-                { lamps::clashes(&app.snapshot.view, on) }
+            if !screen.snapshot.has_open_question {
+                { lamps::clashes(&screen.snapshot.view, on) }
             }
-            <Divider split={Split::PANELS} stores={app.runs.stores()} />
-            if app.first_frame.is_some() {
+            <Divider split={Split::PANELS} stores={screen.stores()} />
+            if screen.is_first_frame {
                 <aside class="room-panels">{ quiz }</aside>
             } else {
                 <ContextProvider<Programs> context={Programs::of(model.player().world())}>
-                    { super::inside::around(app, panels(app, !model.follows(), quiz)) }
+                    { super::inside::around(screen, panels(screen, !model.follows(), quiz)) }
                 </ContextProvider<Programs>>
                 <div class="dock">
-                    { thumb_acts(app) }
-                    <Transport shown={app.snapshot.clone()} now={app.view.time} playing={model.playback.playing} speed={model.playback.speed}
+                    { thumb_acts(screen) }
+                    <Transport shown={screen.snapshot.clone()} now={screen.view.time} playing={model.playback.playing} speed={model.playback.speed}
                         adapts={model.playback.adapts} console={desk.console} on={on.clone()} />
                 </div>
-                <ContextMenu menu={desk.menu.clone()} offers={app.snapshot.menu.clone()} says={app.snapshot.explained.clone()} refused={refused_here(desk)} on={on.clone()} />
-                { dialog(app, shell) }
-                { hidden_diagram(app) }
+                <ContextMenu menu={desk.menu.clone()} offers={screen.snapshot.menu.clone()} {says} refused={refused_here(desk)} on={on.clone()} />
+                { dialog(screen, model) }
+                { hidden_diagram(screen) }
             }
-            <p class="unseen" aria-live="polite">{ app.narrator.text() }</p>
+            <p class="unseen" aria-live="polite">{ screen.narrator.text() }</p>
         </section>
     }
 }
 
-fn thumb_acts(app: &App) -> Html {
-    let Some(selected) = app.desk.selected.clone() else {
+fn thumb_acts(screen: &Screen) -> Html {
+    let Some(selected) = screen.desk.selected.clone() else {
         return Html::default();
     };
-    html! { <ThumbActs {selected} is_inspected={app.desk.tab == Tab::Inspect} offers={app.snapshot.offers.clone()} refused={refused_in_form(&app.desk)} on={app.on.clone()} /> }
+    html! { <ThumbActs {selected} is_inspected={screen.desk.tab == Tab::Inspect} offers={screen.snapshot.offers.clone()} refused={refused_in_form(&screen.desk)} on={screen.on.clone()} /> }
 }
 
 /// What was refused, unless it was asked for in a dialog over the page.
@@ -162,12 +159,12 @@ fn Views(props: &ViewsProps) -> Html {
 }
 
 /// The ring, the logs and the service's data. A sweep takes the room of all three.
-fn rooms(app: &App, model: &Model) -> Html {
-    let (playing, shows_clients) = (model.playback.playing, app.room.shows_clients);
-    let (desk, on, following) = (&app.desk, &app.on, &app.following);
+fn rooms(screen: &Screen, model: &Model) -> Html {
+    let (playing, shows_clients) = (model.playback.playing, screen.desk.in_clients_view);
+    let (desk, on, following) = (&screen.desk, &screen.on, &screen.following);
     if desk.shown_pane == Some(Pane::Sweep) {
         let back = on.reform(|_: MouseEvent| Action::Pane(Some(Pane::Log)));
-        return html! { <><button type="button" class="sweep-close" onclick={back}>{ "Back to the run" }</button>{ pictures::room(app) }</> };
+        return html! { <><button type="button" class="sweep-close" onclick={back}>{ "Back to the run" }</button>{ pictures::room(screen) }</> };
     }
     let followed = following
         .path
@@ -178,48 +175,48 @@ fn rooms(app: &App, model: &Model) -> Html {
     let path = following
         .path
         .clone()
-        .filter(|_| app.inside.shown.hops_at(app.view.time).is_none())
+        .filter(|_| screen.inside.shown.hops_at(screen.view.time).is_none())
         // The clients' view numbers its own arrows.
         .filter(|_| !shows_clients || following.is_picked);
     let data = data::Props {
-        shown: app.snapshot.clone(),
-        parameters: app.parameters.clone(),
+        shown: screen.snapshot.clone(),
+        parameters: screen.parameters.clone(),
         tree_of: desk.tree_of,
         lit: desk.light.clone(),
         followed: followed.map(AttrValue::from),
         refused,
         on: on.clone(),
-        children: pictures::board(app).unwrap_or_default(),
+        children: pictures::board(screen).unwrap_or_default(),
     };
     let stage = html! {
-        <ContextProvider<Fixed<Ticker>> context={app.ticker.clone()}>
-            <Stage view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing}
-                legend={desk.legend} {path} step={following.step} on={app.on_intent.clone()} />
+        <ContextProvider<Fixed<Ticker>> context={screen.ticker.clone()}>
+            <Stage view={screen.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing}
+                legend={desk.legend} {path} step={following.step} on={screen.on_intent[0].clone()} />
         </ContextProvider<Fixed<Ticker>>>
     };
     html! {
         <>
             <section class={classes!("room-stage", following.has_faded().then_some("faded"), following.is_under_way().then_some("under-way"))} aria-label="Cluster">
-                { super::inside::offered(app, super::inside::around(app, stage)) }
+                { super::inside::offered(screen, super::inside::around(screen, stage)) }
             </section>
-            if let Some(key) = key(app.view.protocol).filter(|_| !shows_clients) {
-                <p class="ring-key">{ crate::pictures::ring::phases(&app.view).unwrap_or_else(|| key.into()) }</p>
+            if let Some(key) = key(screen.view.protocol).filter(|_| !shows_clients) {
+                <p class="ring-key">{ crate::pictures::ring::phases(&screen.view).unwrap_or_else(|| key.into()) }</p>
             }
-            if app.first_frame.is_some() {
+            if screen.is_first_frame {
                 <div class="cluster-acts"></div>
             } else {
-                <ClusterActs acts={app.room.acts.clone()} sides={app.room.sides.clone()} on={on.clone()} />
+                <ClusterActs acts={screen.snapshot.acts.clone()} sides={screen.snapshot.sides.clone()} on={on.clone()} />
             }
             if shows_clients {
-                { log_ends(app) }
-                if let Some(scene) = app.room.scene.clone() {
+                { log_ends(screen) }
+                if let Some(scene) = screen.snapshot.clients_scene.clone() {
                     <ClientsView {scene} programs={Programs::of(model.player().world())} {data} />
                 }
             } else {
-                <Divider split={Split::DATA} stores={app.runs.stores()} />
-                { lower(app) }
-                <Divider split={Split::RING} stores={app.runs.stores()} />
-                if app.first_frame.is_some() {
+                <Divider split={Split::DATA} stores={screen.stores()} />
+                { lower(screen) }
+                <Divider split={Split::RING} stores={screen.stores()} />
+                if screen.is_first_frame {
                     <section class="room-data"></section>
                 } else {
                     <Data ..data />
@@ -242,33 +239,33 @@ fn key(protocol: Protocol) -> Option<&'static str> {
     }
 }
 
-fn panels(app: &App, can_undo: bool, quiz: Html) -> Html {
-    let desk = &app.desk;
-    let on = app.on.clone();
-    let shown = app.snapshot.clone();
+fn panels(screen: &Screen, can_undo: bool, quiz: Html) -> Html {
+    let desk = &screen.desk;
+    let on = screen.on.clone();
+    let shown = screen.snapshot.clone();
     let lit = desk.light.clone();
     let (every, has_clients) = (
         desk.every_event,
-        !app.room.shows_clients
-            && !app.view.clients.is_empty()
-            && app.view.protocol.system().is_none(),
+        !screen.desk.in_clients_view
+            && !screen.view.clients.is_empty()
+            && screen.view.protocol.system().is_none(),
     );
     let panel = match desk.tab {
         Tab::Story | Tab::Znodes => {
-            let row = app
+            let row = screen
                 .following
                 .row(&shown.episodes)
                 .map(|episode| episode.subject);
             let followed = row
-                .or(app.following.subject())
-                .zip(app.following.path.clone())
-                .filter(|_| !app.room.shows_clients || app.following.is_picked);
-            html! { <Story {shown} filter={desk.filter.clone()} filters={desk.every_event} undoes={can_undo && !desk.of_twin} {followed} step={app.following.step} {lit} {on} /> }
+                .or(screen.following.subject())
+                .zip(screen.following.path.clone())
+                .filter(|_| !screen.desk.in_clients_view || screen.following.is_picked);
+            html! { <Story {shown} filter={desk.filter.clone()} filters={desk.every_event} undoes={can_undo && !desk.of_twin} {followed} step={screen.following.step} {lit} {on} /> }
         }
         Tab::Clients => {
             html! { <Clients {shown} {lit} refused={refused_in_form(desk)} {on} /> }
         }
-        Tab::Compare => match &app.beside {
+        Tab::Compare => match &screen.beside {
             Some(beside) => {
                 let refused = refused_in_form(desk).map(|refused| AttrValue::from(refused.text));
                 html! { <Compare shown={beside.shown.clone()} {refused} {on} /> }
@@ -281,63 +278,69 @@ fn panels(app: &App, can_undo: bool, quiz: Html) -> Html {
     };
     let class = classes!(
         "room-panels",
-        app.beside.as_ref().map(|_| "two-sides"),
-        (desk.tab == Tab::Inspect && app.inside.shown.server.is_some()).then_some("looks-inside"),
+        screen.beside.as_ref().map(|_| "two-sides"),
+        (desk.tab == Tab::Inspect && screen.inside.shown.server.is_some())
+            .then_some("looks-inside"),
     );
     html! {
         <aside {class} aria-label="Panels">
             { quiz }
-            <Tabs tab={desk.tab} compares={app.beside.is_some()} serves={has_clients} inspects={desk.selected.is_some()} on={app.on.clone()}>
+            <Tabs tab={desk.tab} compares={screen.beside.is_some()} serves={has_clients} inspects={desk.selected.is_some()} on={screen.on.clone()}>
                 if desk.tab == Tab::Story {
-                    <button type="button" class="every" aria-pressed={every.to_string()} onclick={app.on_every.clone()}>{ "Every event" }</button>
+                    <button type="button" class="every" aria-pressed={every.to_string()} onclick={screen.on_every.clone()}>{ "Every event" }</button>
                 }
             </Tabs>
-            if let Some(beside) = &app.beside {
-                { side_by_side::side(app, beside) }
+            if let Some(beside) = &screen.beside {
+                { side_by_side::side(screen, beside) }
             }
             <div class="panel" role="tabpanel" aria-label={desk.tab.name()}>{ panel }</div>
-            <Tries shown={app.snapshot.clone()} on={app.on.clone()} />
+            <Tries shown={screen.snapshot.clone()} on={screen.on.clone()} />
             if desk.console {
-                <Console shown={app.snapshot.clone()} asked={desk.console_asked} on={app.on.clone()} />
+                <Console shown={screen.snapshot.clone()} asked={desk.console_asked} on={screen.on.clone()} />
             }
         </aside>
     }
 }
 
-fn dialog(app: &App, shell: &Shell) -> Html {
-    let on = app.on.clone();
-    let objection = app.snapshot.objection.as_ref();
-    match &app.desk.dialog {
+fn dialog(screen: &Screen, model: &Model) -> Html {
+    let on = screen.on.clone();
+    let objection = screen.snapshot.objection.as_ref();
+    match &screen.desk.dialog {
         None => Html::default(),
         Some(Dialog::Help) => {
-            html! { <Help system={app.view.protocol.system()} {on} /> }
+            html! { <Help system={screen.view.protocol.system()} {on} /> }
         }
         Some(Dialog::Share) => {
-            let (mut script, mut fragment) = app.snapshot.shared.clone().unwrap_or_default();
-            let sweep = app.experiments.shown_sweep().map(|(own, words)| {
+            let (mut script, mut fragment) = screen.snapshot.shared.clone().unwrap_or_default();
+            let sweep = screen.sweep.is_shown.then(|| {
+                let (own, words) = screen.sweep.texts();
                 fragment = format!("#run={}", quorumscope_core::script::link::encode(&own)).into();
                 script = own.into();
                 AttrValue::from(words)
             });
+            let draft = screen.question.clone();
+            let laboratory = (screen.sharing.clone()).map(|shared| Laboratory { shared, draft });
             html! {
-                <ContextProvider<Option<Laboratory>> context={app.room.shared.clone()}>
-                    <Share {script} {fragment} {sweep} branches={app.snapshot.branches.clone()} beside={shell.model.borrow().is_compared()} root={app.root.clone()} folder={shell.folder()} now={app.snapshot.now} {on} />
+                <ContextProvider<Option<Laboratory>> context={laboratory}>
+                    <Share {script} {fragment} {sweep} branches={screen.snapshot.branches.clone()} beside={model.is_compared()} root={screen.root.clone()} folder={screen.folder.clone()} now={screen.snapshot.now} {on} />
                 </ContextProvider<Option<Laboratory>>>
             }
         }
-        Some(Dialog::Scenarios) if let Some(WhatIf::List(picked)) = app.desk.what_if => {
+        Some(Dialog::Scenarios) if let Some(WhatIf::List(picked)) = screen.desk.what_if => {
             html! { <WhatIfDialog {picked} {on} /> }
         }
-        Some(Dialog::Scenarios) => scenarios::dialog(app.desk.scenario, app.view.protocol, &on),
+        Some(Dialog::Scenarios) => {
+            scenarios::dialog(screen.desk.scenario, screen.view.protocol, &on)
+        }
         Some(Dialog::Members(draft)) => members::dialog(
-            &app.snapshot.view,
+            &screen.snapshot.view,
             draft,
             objection,
-            app.desk.refused.as_ref(),
+            screen.desk.refused.as_ref(),
             &on,
         ),
         Some(Dialog::Settings(draft)) => {
-            settings::dialog_for(Some(app.view.protocol), draft, objection, &on)
+            settings::dialog_for(Some(screen.view.protocol), draft, objection, &on)
         }
     }
 }

@@ -14,7 +14,7 @@ use super::shell::Shell;
 use crate::browser::focus::{go_to_prompt, go_to_server};
 use crate::browser::frames::window;
 use crate::browser::input_queue;
-use crate::state::action::Action;
+use crate::state::action::{Action, Request};
 use crate::state::keys::{self, Focus, Press};
 
 pub use crate::browser::focus::{focused_within, rove};
@@ -32,10 +32,6 @@ pub struct Hands {
 impl Hands {
     /// Calls `on` for every key that means something to the element.
     pub fn new(shell: &Shell, on: Callback<Action>) -> Self {
-        Self::with_redo(shell, on, Callback::noop())
-    }
-
-    pub(super) fn with_redo(shell: &Shell, on: Callback<Action>, redo: Callback<()>) -> Self {
         let is_page = shell.host.has_attribute("page");
         let can_undo = shell
             .host
@@ -63,11 +59,11 @@ impl Hands {
                 if is_undo && can_undo && focus(&event, true) != Focus::Text {
                     event.prevent_default();
                     event.stop_propagation();
-                    if is_y || event.shift_key() {
-                        redo.emit(());
+                    on.emit(if is_y || event.shift_key() {
+                        Action::Runs(Request::Redo)
                     } else {
-                        on.emit(Action::Undo(None));
-                    }
+                        Action::Undo(None)
+                    });
                 }
                 return;
             }

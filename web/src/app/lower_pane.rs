@@ -8,7 +8,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::pictures;
-use super::root::App;
+use super::screen::Screen;
 use crate::browser::focus::{focused_within, rove};
 use crate::fixed::Fixed;
 use crate::panels::given::EditableLogs;
@@ -18,71 +18,72 @@ use crate::pictures::log::LogGrid;
 use crate::state::action::Action;
 use crate::state::given::TypedLogs;
 use crate::state::pane::Pane;
+use crate::svg::pen::css;
 
-pub(super) fn lower(app: &App) -> Html {
-    let (desk, on) = (&app.desk, &app.on);
-    let pitch = if app.view.servers.len() > MAX_MESH {
+pub(super) fn lower(screen: &Screen) -> Html {
+    let (desk, on) = (&screen.desk, &screen.on);
+    let pitch = if screen.view.servers.len() > MAX_MESH {
         14.0
     } else {
         19.0
     };
-    let diagram = app
-        .scribe
+    let diagram = screen
         .diagram
+        .shown
         .clone()
         .filter(|_| desk.shown_pane == Some(Pane::Messages));
     let selected = desk.shown_pane;
     html! {
         <div class="lower">
-            <Tabs tabs={app.tabs.clone()} {selected} on={on.clone()} />
+            <Tabs tabs={screen.tabs.clone()} {selected} on={on.clone()} />
             <div role="tabpanel" aria-label={selected.map(Pane::name)} tabindex="-1">
                 if desk.shown_pane == Some(Pane::Log) {
                     <LogRoom label="Logs">
-                        <ContextProvider<TypedLogs> context={app.typed_logs.clone()}>
-                            <EditableLogs editing={desk.editing.clone()} protocol={app.view.protocol} on={on.clone()}>
-                                { logs(app) }
+                        <ContextProvider<TypedLogs> context={screen.typed_logs.clone()}>
+                            <EditableLogs editing={desk.editing.clone()} protocol={screen.view.protocol} on={on.clone()}>
+                                { logs(screen) }
                             </EditableLogs>
                         </ContextProvider<TypedLogs>>
                     </LogRoom>
                 }
                 if let Some(diagram) = diagram {
                     <section class="room-time" aria-label="Time">
-                        <TimeDiagram {diagram} now={app.view.time} runs={app.view.protocol} lit={desk.light.clone()} {pitch} on={on.clone()} />
+                        <TimeDiagram {diagram} now={screen.view.time} runs={screen.view.protocol} lit={desk.light.clone()} {pitch} on={on.clone()} />
                     </section>
                 }
-                { pictures::room(app).unwrap_or_default() }
+                { pictures::room(screen).unwrap_or_default() }
             </div>
         </div>
     }
 }
 
-fn logs(app: &App) -> Html {
-    let desk = &app.desk;
-    let followed = app
+fn logs(screen: &Screen) -> Html {
+    let desk = &screen.desk;
+    let followed = screen
         .following
         .path
         .as_ref()
         .and_then(|path| Some(path.about.entries?.0));
     html! {
-        <LogGrid view={app.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {followed} on={app.on_intent.clone()}
-            first={app.log_first()} count={desk.log.count} follow={desk.log.follow} on_scroll={app.on_window.clone()} />
+        <LogGrid view={screen.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {followed} on={screen.on_intent[0].clone()}
+            first={screen.log_first()} count={desk.log.count} follow={desk.log.follow} on_scroll={screen.on_window[0].clone()} />
     }
 }
 
 /// The ends of the logs, below the small ring of the clients' view.
-pub(super) fn log_ends(app: &App) -> Html {
+pub(super) fn log_ends(screen: &Screen) -> Html {
     html! {
-        <section class="room-logs" aria-label="Logs" ~style={format!("--rows:{}", app.view.servers.len())}>
-            <ContextProvider<Fitted> context={Fitted::Ends}>{ logs(app) }</ContextProvider<Fitted>>
+        <section class="room-logs" aria-label="Logs" ~style={css(format!("--rows:{}", screen.view.servers.len()))}>
+            <ContextProvider<Fitted> context={Fitted::Ends}>{ logs(screen) }</ContextProvider<Fitted>>
         </section>
     }
 }
 
-/// The space-time diagram while no pane shows it; see [`App::take_hidden_diagram`].
-pub(super) fn hidden_diagram(app: &App) -> Html {
-    let is_hidden = app.tabs.contains(&Pane::Messages) && !app.desk.shows_time();
-    match app.scribe.diagram.clone().filter(|_| is_hidden) {
-        Some(diagram) => html! { <HiddenDiagram {diagram} runs={app.view.protocol} /> },
+/// The space-time diagram while no pane shows it; `DiagramSource::follow_hidden` says why.
+pub(super) fn hidden_diagram(screen: &Screen) -> Html {
+    let is_hidden = screen.tabs.contains(&Pane::Messages) && !screen.desk.shows_time();
+    match screen.diagram.shown.clone().filter(|_| is_hidden) {
+        Some(diagram) => html! { <HiddenDiagram {diagram} runs={screen.view.protocol} /> },
         None => Html::default(),
     }
 }

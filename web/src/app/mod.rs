@@ -1,11 +1,8 @@
 //! The element as a whole: its layout, the reader's input, and what its host page sees.
 
-pub(crate) mod act;
+mod effects;
 pub mod element;
-mod experiments;
-mod explore;
 pub(crate) mod figure;
-mod first_frame;
 mod inside;
 pub(crate) mod layout;
 pub mod listeners;
@@ -13,11 +10,10 @@ pub mod listeners;
 pub mod live;
 mod lower_pane;
 mod pictures;
-mod refresh;
-mod room;
 pub mod root;
+#[cfg(feature = "full")]
 mod runs;
-pub(crate) mod search;
+pub(crate) mod screen;
 pub mod shell;
 mod side_by_side;
 #[cfg(not(target_family = "wasm"))]

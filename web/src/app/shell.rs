@@ -3,16 +3,17 @@
 use std::cell::{OnceCell, RefCell};
 
 use js_sys::Reflect;
-use quorumscope_core::script::Protocol;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CustomEvent, CustomEventInit, Event, HtmlElement, SvgElement};
 use yew::{AttrValue, Callback};
 
 use super::root::Msg;
 use crate::browser::focus::focused_within;
+use crate::browser::frames::clock;
 use crate::input::settings::{self, Attribute};
+use crate::state::controller::Host;
 use crate::state::model::Model;
-use crate::state::{pane, scenarios};
+use crate::state::pane;
 
 /// The attribute of an element that fills the window.
 const FILLS: &str = "data-fills";
@@ -41,13 +42,6 @@ impl Shell {
         self.folder
             .get_or_init(|| self.text("folder").into())
             .clone()
-    }
-
-    /// The parts that the attribute `show`, the address or the script has chosen.
-    pub(crate) fn show(&self) -> Option<String> {
-        let scope = self.root.parent_element();
-        let chosen = scope.and_then(|scope| scope.get_attribute("data-parts"));
-        chosen.or_else(|| self.host.get_attribute("show"))
     }
 
     /// A property of the element that is a text.
@@ -107,11 +101,6 @@ impl Shell {
         }
     }
 
-    /// Whether the figure belongs to a question of its page that has no answer yet.
-    pub(crate) fn is_unanswered(&self) -> bool {
-        self.host.has_attribute("data-unanswered")
-    }
-
     /// A link that opens this run in the laboratory, with the questions that the page asks about it.
     pub fn link(&self) -> String {
         let (folder, questions) = (self.folder(), self.text("questions"));
@@ -147,20 +136,6 @@ impl Shell {
         pane::pane_query(separator, &show, model.player())
     }
 
-    /// Has the page's address name the scenario with this title, or none.
-    pub(crate) fn show_address(&self, model: &Model, title: &str) {
-        let scenario = scenarios::titled(title);
-        let file = scenario.map_or("", |scenario| scenario.file);
-        let protocol = model.player().header().protocol;
-        let is_chosen = protocol != Protocol::default()
-            && scenario.is_some_and(|scenario| scenario.keeps_protocol);
-        let chosen = is_chosen.then(|| protocol.name());
-        self.ask(
-            "scenario",
-            &js_sys::Array::of2(&file.into(), &chosen.into()),
-        );
-    }
-
     /// Asks the element's script for something that only it can do. The host page does not hear of it.
     pub(crate) fn ask(&self, name: &str, detail: &JsValue) {
         let options = CustomEventInit::new();
@@ -187,6 +162,22 @@ impl Shell {
     /// Lets the component draw what was changed.
     pub fn changed(&self) {
         self.tell(Msg::Poked);
+    }
+}
+
+impl Host for Shell {
+    fn attribute(&self, name: &str) -> Option<String> {
+        self.host.get_attribute(name)
+    }
+
+    fn show(&self) -> Option<String> {
+        let scope = self.root.parent_element();
+        let chosen = scope.and_then(|scope| scope.get_attribute("data-parts"));
+        chosen.or_else(|| self.attribute("show"))
+    }
+
+    fn clock(&self) -> f64 {
+        clock()
     }
 }
 

@@ -7,11 +7,11 @@ use quorumscope_core::view::{About, PathView, View};
 use yew::prelude::*;
 
 use super::lower_pane::LogRoom;
-use super::root::App;
+use super::screen::Screen;
 use crate::input::intent::{Intent, Target};
 use crate::menus::offers;
 use crate::panels::cluster_acts::ClusterActs;
-use crate::panels::data::brief::{Brief, Kept};
+use crate::panels::data::brief::Brief;
 use crate::panels::state_line;
 use crate::pictures::diagram::TimeDiagram;
 use crate::pictures::log::LogGrid;
@@ -19,6 +19,7 @@ use crate::pictures::ring::Stage;
 use crate::state::action::Action;
 use crate::state::beside::{Beside, in_the_other};
 use crate::state::log_window::LogWindow;
+use crate::state::store::Kept;
 use crate::widgets::icon;
 
 /// What is drawn of one of the two runs.
@@ -39,8 +40,8 @@ struct Half {
 }
 
 /// Both runs, Raft's first.
-pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
-    let desk = &app.desk;
+pub(crate) fn rooms(screen: &Screen, beside: &Beside, playing: bool) -> Html {
+    let desk = &screen.desk;
     let half = |of_twin: bool| {
         let here = desk.of_twin == of_twin;
         let lit = if desk.light_of_twin == of_twin {
@@ -50,53 +51,47 @@ pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
         };
         let selected = desk.selected.clone().filter(|_| here);
         let (path, step) = (
-            app.following.path.clone().filter(|_| here),
-            app.following.step,
+            screen.following.path.clone().filter(|_| here),
+            screen.following.step,
         );
         let handle = match (beside.branch(), of_twin) {
             (Some(_), false) => "left",
             (Some(_), true) => "right",
-            (None, false) => app.view.protocol.name(),
+            (None, false) => screen.view.protocol.name(),
             (None, true) => beside.view.protocol.name(),
         }
         .to_owned();
-        let kept = [of_twin, !of_twin].map(|of_twin| app.room.kept[usize::from(of_twin)].clone());
-        if of_twin {
-            let on = app.on.reform(|action| match action {
+        let kept = [of_twin, !of_twin].map(|of_twin| beside.kept[usize::from(of_twin)].clone());
+        let (state, view, log) = if of_twin {
+            let on = screen.on.reform(|action| match action {
                 Action::Intent(intent) => Action::Twin(intent),
                 other => other,
             });
-            Half {
-                state: state_line::line(&beside.shown.state, 1, &on),
-                view: beside.view.clone(),
-                handle,
-                path,
-                step,
-                selected,
-                lit,
-                log: beside.log,
-                kept,
-                on_intent: beside.on_intent.clone(),
-                on_window: beside.on_window.clone(),
-            }
+            (
+                state_line::line(&beside.shown.state, 1, &on),
+                &beside.view,
+                beside.log,
+            )
         } else {
-            let log = LogWindow {
-                first: app.log_first(),
-                ..desk.log
-            };
-            Half {
-                state: state_line::line(&app.snapshot.state, 1, &app.on),
-                view: app.view.clone(),
-                handle,
-                path,
-                step,
-                selected,
-                lit,
-                log,
-                kept,
-                on_intent: app.on_intent.clone(),
-                on_window: app.on_window.clone(),
-            }
+            let first = screen.log_first();
+            (
+                state_line::line(&screen.snapshot.state, 1, &screen.on),
+                &screen.view,
+                LogWindow { first, ..desk.log },
+            )
+        };
+        Half {
+            state,
+            view: view.clone(),
+            handle,
+            path,
+            step,
+            selected,
+            lit,
+            log,
+            kept,
+            on_intent: screen.on_intent[usize::from(of_twin)].clone(),
+            on_window: screen.on_window[usize::from(of_twin)].clone(),
         }
     };
     let mut halves = [half(false), half(true)];
@@ -105,20 +100,20 @@ pub(crate) fn rooms(app: &App, beside: &Beside, playing: bool) -> Html {
     }
     html! {
         <>
-            <div class="pair" data-crowded={(app.view.servers.len() > 5).then_some("")}>{ for halves.into_iter().enumerate().map(|(place, half)| run(half, &beside.shown.stories.names[place], beside.shown.aftermath.iter().flatten().nth(place), playing)) }</div>
-            { diagrams(app, beside) }
+            <div class="pair" data-crowded={(screen.view.servers.len() > 5).then_some("")}>{ for halves.into_iter().enumerate().map(|(place, half)| run(half, &beside.shown.stories.names[place], beside.shown.aftermath.iter().flatten().nth(place), playing)) }</div>
+            { diagrams(screen, beside) }
             // Raft beside Zab has its acts in the panel, because they go to both runs.
             if beside.branch().is_some() {
-                <ClusterActs acts={app.room.acts.clone()} sides={app.room.sides.clone()} on={app.on.clone()} />
+                <ClusterActs acts={screen.snapshot.acts.clone()} sides={screen.snapshot.sides.clone()} on={screen.on.clone()} />
             }
         </>
     }
 }
 
 /// What happened in both, one above the other on one axis, Raft's first.
-fn diagrams(app: &App, beside: &Beside) -> Option<Html> {
-    let own = (app.view.protocol, app.scribe.diagram.clone()?);
-    let twins = (beside.view.protocol, beside.scribe.diagram.clone()?);
+fn diagrams(screen: &Screen, beside: &Beside) -> Option<Html> {
+    let own = (screen.view.protocol, screen.diagram.shown.clone()?);
+    let twins = (beside.view.protocol, beside.diagram.shown.clone()?);
     let both = if own.0 <= twins.0 {
         [own, twins]
     } else {
@@ -133,8 +128,8 @@ fn diagrams(app: &App, beside: &Beside) -> Option<Html> {
         <div class="times">
             { for diagrams.map(|(((protocol, diagram), other), name)| html! {
                 <section class="room-time" aria-label={format!("Time under {name}")}>
-                    <TimeDiagram {diagram} {other} now={app.view.time} runs={protocol}
-                        lit={in_the_other(&app.desk.light)} pitch=15.0 on={app.on.clone()} />
+                    <TimeDiagram {diagram} {other} now={screen.view.time} runs={protocol}
+                        lit={in_the_other(&screen.desk.light)} pitch=15.0 on={screen.on.clone()} />
                 </section>
             }) }
         </div>
@@ -197,13 +192,13 @@ fn summary(view: &View, aftermath: &Aftermath) -> Html {
 }
 
 /// Whose panels are shown, where there are two runs.
-pub(crate) fn side(app: &App, beside: &Beside) -> Html {
-    let on = &app.on;
-    let twin_is_left = beside.view.protocol < app.view.protocol;
+pub(crate) fn side(screen: &Screen, beside: &Beside) -> Html {
+    let on = &screen.on;
+    let twin_is_left = beside.view.protocol < screen.view.protocol;
     let one = |(place, name): (usize, &String)| {
         let of_twin = (place == 0) == twin_is_left;
         let onclick = on.reform(move |_: MouseEvent| Action::Side(of_twin));
-        let pressed = (app.desk.of_twin == of_twin).to_string();
+        let pressed = (screen.desk.of_twin == of_twin).to_string();
         html! { <button type="button" aria-pressed={pressed} {onclick}>{ name }</button> }
     };
     html! {

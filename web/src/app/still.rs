@@ -21,8 +21,9 @@ use crate::pictures::clients::behind_note;
 use crate::pictures::diagram::{TimeDiagram, height_of};
 use crate::pictures::log::LogGrid;
 use crate::pictures::log::strip;
-use crate::pictures::registry::{Input, Picture, Pictures, Room};
+use crate::pictures::registry::{Picture, Pictures, Room};
 use crate::pictures::ring::Stage;
+use crate::state::controller::{PictureInput, Pictures as _};
 use crate::state::log_window::{LogWindow, end_of};
 use crate::state::model::Model;
 use crate::state::snapshot::{all_watches, foremost};
@@ -164,7 +165,7 @@ impl Still {
 
     fn take(&self, parts: Parts) -> Pictures {
         let mut pictures = Pictures::default();
-        pictures.take(&Input {
+        pictures.take(&PictureInput {
             model: &self.model,
             view: &self.view,
             parts,
@@ -293,7 +294,7 @@ fn Paper(props: &PaperProps) -> Html {
     html! { <ContextProvider<Size> context={props.size}>{ props.part.clone() }</ContextProvider<Size>> }
 }
 
-fn drawn(part: Html, size: Size) -> String {
+pub(crate) fn drawn(part: Html, size: Size) -> String {
     let renderer = yew::LocalServerRenderer::<Paper>::with_props(PaperProps { size, part });
     let mut markup = pin!(renderer.hydratable(false).render());
     // No component waits for anything, so nobody has to be woken.

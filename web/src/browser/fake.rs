@@ -12,6 +12,8 @@ use std::rc::Rc;
 thread_local! {
     /// The window that the next laboratory opens in.
     pub(crate) static WINDOW: RefCell<Window> = RefCell::default();
+    /// The time of the animation in milliseconds. It stands still between two frames, so a replay needs only one slice.
+    pub(crate) static CLOCK: Cell<f64> = const { Cell::new(0.0) };
     static NOW: Cell<f64> = const { Cell::new(0.0) };
 }
 
@@ -76,9 +78,8 @@ pub(crate) fn window() -> Window {
     WINDOW.with_borrow(Window::clone)
 }
 
-/// This clock stands still, so a replay needs only one slice.
-pub(crate) const fn clock() -> f64 {
-    0.0
+pub(crate) fn clock() -> f64 {
+    CLOCK.get()
 }
 
 pub(crate) struct Date;

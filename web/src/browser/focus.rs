@@ -25,11 +25,10 @@ pub(crate) fn return_to_server(root: &Element, server: ServerId) {
     }
 }
 
-/// Moves the focus to the next of the leaders that Request offers. Returns whether it offers any.
-pub(crate) fn go_to_next_leader(root: &Element) -> bool {
-    find(root, ":focus + [data-request]")
-        .or_else(|| find(root, "[data-request]"))
-        .is_some_and(|button| button.unchecked_into::<HtmlElement>().focus().is_ok())
+/// Moves the focus to the next of the leaders that Request offers.
+pub(crate) fn go_to_next_leader(root: &Element) {
+    let next = find(root, ":focus + [data-request]").or_else(|| find(root, "[data-request]"));
+    let _ = next.map(|button| button.unchecked_into::<HtmlElement>().focus());
 }
 
 /// Moves the focus to the search field of a `details` element that the reader has just opened.

@@ -12,3 +12,11 @@ pub mod picture;
     allow(dead_code, reason = "figures keep no runs")
 )]
 pub(crate) mod storage;
+
+#[cfg(test)]
+pub(crate) use fake::{Date, Math, clock};
+#[cfg(not(test))]
+pub(crate) use {
+    frames::clock,
+    js_sys::{Date, Math},
+};

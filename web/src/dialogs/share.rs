@@ -11,14 +11,14 @@ use quorumscope_core::time::Time;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use self::formats::{Formats, Settings};
+use self::formats::Formats;
 pub(crate) use self::question_form::QuestionDraft;
 use self::question_form::QuestionForm;
 use super::modal::Modal;
 use crate::browser::picture;
-use crate::fixed::Fixed;
 use crate::panels::parts::Copy;
 use crate::state::action::Action;
+use crate::state::sharing::Sharing;
 
 /// Properties of [`Share`].
 #[derive(Properties, PartialEq)]
@@ -47,14 +47,7 @@ pub struct ShareProps {
 /// What the laboratory tells the dialog. It is a context, because [`ShareProps`] is released.
 #[derive(Clone, PartialEq)]
 pub(crate) struct Laboratory {
-    /// The numbers of the run and of its branch.
-    pub(crate) of: (u32, u32),
-    /// The settings that give a figure the pictures that are on the screen.
-    pub(crate) figure: Settings,
-    pub(crate) run: Fixed<Player>,
-    /// Whether the opened script holds further runs.
-    pub(crate) has_companions: bool,
-    /// The draft outlives the dialog, because an author closes it to let the run go on.
+    pub(crate) shared: Sharing,
     pub(crate) draft: Rc<RefCell<QuestionDraft>>,
 }
 
@@ -74,7 +67,9 @@ pub fn Share(props: &ShareProps) -> Html {
     let laboratory = use_context::<Option<Laboratory>>()
         .flatten()
         .filter(|_| props.sweep.is_none());
-    let run = laboratory.as_ref().map(|laboratory| &*laboratory.run);
+    let run = laboratory
+        .as_ref()
+        .map(|laboratory| &*laboratory.shared.run);
     let subject = use_state(|| match run {
         Some(run) if run.quiz().is_some() || run.has_question() && !run.is_edited() => {
             Subject::Source
@@ -83,7 +78,7 @@ pub fn Share(props: &ShareProps) -> Html {
     });
     let figure = laboratory
         .as_ref()
-        .map(|laboratory| laboratory.figure.clone());
+        .map(|laboratory| laboratory.shared.figure.clone());
     // The formats of a script replay its set-up, so they are not made again while a live run moves.
     let moving = (*subject == Subject::Run).then(|| props.fragment.clone());
     let formats = use_memo(
@@ -133,7 +128,7 @@ fn chooser(subject: &UseStateHandle<Subject>, laboratory: &Laboratory, is_compar
         let is_chosen = std::mem::discriminant(&own) == std::mem::discriminant(&**subject);
         html! { <button type="button" aria-pressed={is_chosen.to_string()} onclick={choose.reform(move |_| own.clone())}>{ label }</button> }
     };
-    let (run, is_source) = (&laboratory.run, **subject == Subject::Source);
+    let (run, is_source) = (&laboratory.shared.run, **subject == Subject::Source);
     let (source, lack) = match run.quiz() {
         Some(_) => (
             "This question",
@@ -151,7 +146,7 @@ fn chooser(subject: &UseStateHandle<Subject>, laboratory: &Laboratory, is_compar
             "This leaves out your own actions. “This run” keeps them.",
         ),
         (
-            laboratory.has_companions,
+            laboratory.shared.has_companions,
             "This holds only the first of the opened script's runs.",
         ),
         (

@@ -1,6 +1,5 @@
 //! Undo, Redo and the menu "My runs".
 
-use quorumscope_core::view::Subject;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::JsValue;
 use web_sys::{Element, HtmlElement};
@@ -8,7 +7,8 @@ use yew::prelude::*;
 
 use super::parts::icon;
 use super::pickers::system_title;
-use crate::state::action::Action;
+use crate::state::action::{Action, Request};
+use crate::state::controller::RunMenu;
 use crate::state::library::record::{Head, Unreadable};
 use crate::state::library::{Entry, MAX_RUNS};
 use crate::state::scenarios::{PLAIN, SCENARIOS};
@@ -18,34 +18,11 @@ use crate::widgets::popover::Popover;
 const UNDO: &str = "M5 1v2.6h3.5a4.4 4.4 0 0 1 0 8.8H5v-1.7h3.5a2.7 2.7 0 0 0 0-5.4H5V8L1 4.5z";
 const REDO: &str = "M9 1v2.6H5.5a4.4 4.4 0 0 0 0 8.8H9v-1.7H5.5a2.7 2.7 0 0 1 0-5.4H9V8l4-3.5z";
 
-/// What the reader asks of the run as a document. [`Action`] is public, and cannot gain variants.
-#[derive(Clone, PartialEq, Debug)]
-pub(crate) enum Request {
-    Redo,
-    New,
-    /// Open or remove the recent run with this id.
-    Open(String),
-    Remove(String),
-    StopOpening,
-    ChooseFile,
-    SaveFile,
-    /// Show more of the story.
-    EarlierRows,
-    /// Of the rows with this subject, the reader has clicked the one at this place.
-    Row(Subject, usize),
-}
-
 /// The laboratory's context. Figures and the live laboratory have none.
 #[derive(Clone, PartialEq)]
 pub(crate) struct Controls {
-    /// Whether the browser has refused to store a run.
-    pub(crate) is_refused: bool,
-    pub(crate) can_undo: bool,
-    pub(crate) can_redo: bool,
-    /// Whether runs are kept in the browser's storage, or only in memory; none if they are not kept.
-    pub(crate) stores: Option<bool>,
+    pub(crate) menu: RunMenu,
     pub(crate) on: Callback<Request>,
-    pub(crate) list: Callback<(), Vec<Entry>>,
 }
 
 #[derive(Properties, PartialEq)]
@@ -55,49 +32,40 @@ pub(super) struct Props {
 
 #[function_component]
 pub(super) fn RunControls(props: &Props) -> Html {
-    let controls = use_context::<Option<Controls>>().flatten();
-    // The list is read when the menu opens, so it does not change under the pointer.
-    let entries = use_state(Vec::new);
-    let Some(controls) = controls else {
+    let Some(Controls { menu, on }) = use_context::<Option<Controls>>().flatten() else {
         return Html::default();
     };
-    let ask = |request: Request| controls.on.reform(move |_: MouseEvent| request.clone());
-    let read = {
-        let (entries, list) = (entries.clone(), controls.list.clone());
-        move |event: MouseEvent| {
-            if event.target_unchecked_into::<Element>().tag_name() == "SUMMARY" {
-                entries.set(list.emit(()));
-            }
-        }
-    };
+    let ask = |request: Request| on.reform(move |_: MouseEvent| request.clone());
+    let read = on.filter_reform(|event: MouseEvent| {
+        (event.target_unchecked_into::<Element>().tag_name() == "SUMMARY").then_some(Request::List)
+    });
+    let read = move |event| _ = read.emit(event);
     let row = |entry: &Entry| {
-        let (entries, on, id) = (entries.clone(), controls.on.clone(), entry.id.clone());
-        let remove = Callback::from(move |event: MouseEvent| {
+        let id = entry.id.clone();
+        let remove = on.reform(move |event: MouseEvent| {
             keep_focus(&event);
-            on.emit(Request::Remove(id.clone()));
-            let others = entries.iter().filter(|other: &&Entry| other.id != id);
-            entries.set(others.cloned().collect());
+            Request::Remove(id.clone())
         });
         row(entry, ask(Request::Open(entry.id.clone())), remove)
     };
     html! {
-        <div class={classes!("run-controls", (!controls.can_undo && !controls.can_redo).then_some("untouched"))} onclick={read}>
-            <button type="button" class="undo-last" aria-label="Undo the last action" title="Undo the last action (Ctrl Z)" aria-disabled={(!controls.can_undo).to_string()}
+        <div class={classes!("run-controls", (!menu.can_undo && !menu.can_redo).then_some("untouched"))} onclick={read}>
+            <button type="button" class="undo-last" aria-label="Undo the last action" title="Undo the last action (Ctrl Z)" aria-disabled={(!menu.can_undo).to_string()}
                 onclick={props.on.reform(|_: MouseEvent| Action::Undo(None))}>{ icon(UNDO) }</button>
-            <button type="button" class="redo" aria-label="Redo" title="Redo (Ctrl Shift Z)" aria-disabled={(!controls.can_redo).to_string()} onclick={ask(Request::Redo)}>{ icon(REDO) }</button>
-            if let Some(stores) = controls.stores {
+            <button type="button" class="redo" aria-label="Redo" title="Redo (Ctrl Shift Z)" aria-disabled={(!menu.can_redo).to_string()} onclick={ask(Request::Redo)}>{ icon(REDO) }</button>
+            if let Some(stores) = menu.stores {
                 <button type="button" class="start-again" title="Start a new run. This one stays under My runs if you have acted in it" onclick={ask(Request::New)}>{ "Start again" }</button>
                 <Popover class="runs-menu" label="My runs">
                     // A narrow header has no room for the two buttons.
-                    <button type="button" class="narrow" disabled={!controls.can_undo} onclick={props.on.reform(|_: MouseEvent| Action::Undo(None))}>{ "Undo the last action" }</button>
-                    <button type="button" class="narrow" disabled={!controls.can_redo} onclick={ask(Request::Redo)}>{ "Redo" }</button>
+                    <button type="button" class="narrow" disabled={!menu.can_undo} onclick={props.on.reform(|_: MouseEvent| Action::Undo(None))}>{ "Undo the last action" }</button>
+                    <button type="button" class="narrow" disabled={!menu.can_redo} onclick={ask(Request::Redo)}>{ "Redo" }</button>
                     <button type="button" onclick={ask(Request::New)}>{ "Start a new run" }</button>
                     <button type="button" title="You can also drop a .scope file on the laboratory" onclick={ask(Request::ChooseFile)}>{ "Open a file" }</button>
                     <button type="button" onclick={ask(Request::SaveFile)}>{ "Save as a file" }</button>
-                    if !entries.is_empty() {
-                        <ul aria-label="Recent runs">{ for entries.iter().map(row) }</ul>
+                    if !menu.recent.is_empty() {
+                        <ul aria-label="Recent runs">{ for menu.recent.iter().map(row) }</ul>
                     }
-                    <p>{ if controls.is_refused {
+                    <p>{ if menu.is_refused {
                         "This browser cannot store all your runs. To keep one, save it as a file.".to_owned()
                     } else if stores {
                         format!("This browser keeps the last {MAX_RUNS} runs in which you have acted, and up to {MAX_RUNS} that you have only viewed.")

@@ -13,10 +13,10 @@ use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use super::parts::{clock, tone_class, touches, typed};
-use super::runs::{Controls, Request};
+use super::runs::Controls;
 use super::steps::steps;
 use crate::fixed::Fixed;
-use crate::state::action::Action;
+use crate::state::action::{Action, Request};
 use crate::state::desk::Filter;
 use crate::state::snapshot::Snapshot;
 use crate::widgets::words::{Domain, Words};

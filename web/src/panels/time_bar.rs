@@ -15,6 +15,7 @@ use crate::state::action::Action;
 use crate::state::beside::branch_name;
 use crate::state::snapshot::{Marked, Snapshot};
 use crate::svg::number::fine;
+use crate::svg::pen::css;
 
 /// An arrow key on the scrubber goes so many per cent of the way.
 const NUDGE: f64 = 1.0;
@@ -67,7 +68,7 @@ pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
     };
     let release = Callback::from(move |_: PointerEvent| held.set(None));
     html! {
-        <div class={classes!("scrubber", (shown.branches.len() > 1).then_some("branched"))} ~style={size}>
+        <div class={classes!("scrubber", (shown.branches.len() > 1).then_some("branched"))} ~style={css(size)}>
             <div
                 class="tape"
                 role="slider"
@@ -84,8 +85,8 @@ pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
                 onkeydown={nudge(shown.now, axis.clone(), props.on.clone())}
             >
                 <Paint shown={shown.clone()} axis={axis.clone()} />
-                { for shown.difference.map(|at| html! { <i class="difference" ~style={format!("left:{}%", fine(axis.share(at)))}></i> }) }
-                <i class="playhead" ~style={head}></i>
+                { for shown.difference.map(|at| html! { <i class="difference" ~style={css(format!("left:{}%", fine(axis.share(at))))}></i> }) }
+                <i class="playhead" ~style={css(head)}></i>
             </div>
             <Lanes shown={shown.clone()} {axis} on={props.on.clone()} />
         </div>
@@ -161,7 +162,7 @@ fn Paint(props: &PaintProps) -> Html {
         },
     };
     let folds = axis.folds.iter().filter(|_| crate::FULL).map(|fold| html! {
-        <i class="quiet" ~style={stretch(axis, *fold, 0.0)}><b>{ length_in_words(*fold) }<span>{ " quiet" }</span></b></i>
+        <i class="quiet" ~style={css(stretch(axis, *fold, 0.0))}><b>{ length_in_words(*fold) }<span>{ " quiet" }</span></b></i>
     });
     html! { <>{ tracks }{ for folds }</> }
 }
@@ -172,11 +173,11 @@ fn paint(Marked { protocol, tape }: &Marked, end: Time, axis: &Axis) -> Html {
     let bands = tape.bands.iter().zip(ends.chain([end])).map(|(band, end)| {
         let style = stretch(axis, (band.from, end), 0.0);
         let class = classes!("band", term_class(band.term));
-        html! { <i {class} ~style={style}><b>{ format!("{era} {}", band.term) }</b></i> }
+        html! { <i {class} ~style={css(style)}><b>{ format!("{era} {}", band.term) }</b></i> }
     });
     let marks = tape.marks.iter().map(|mark| {
         let style = format!("left:{}%", fine(axis.share(mark.at)));
-        html! { <u class={mark_class(mark.kind)} ~style={style}></u> }
+        html! { <u class={mark_class(mark.kind)} ~style={css(style)}></u> }
     });
     html! { <>{ for bands }{ for marks }</> }
 }
@@ -222,7 +223,7 @@ fn lane(branch: &BranchView, axis: &Axis, on: &Callback<Action>) -> Html {
     let title = format!("Branch {name}");
     html! {
         <li key={id}>
-            <button type="button" ~style={style} {title} aria-label={format!("Branch {name}")} aria-pressed={branch.current.to_string()} data-branch={id.to_string()} {onclick}><span>{ name }</span></button>
+            <button type="button" ~style={css(style)} {title} aria-label={format!("Branch {name}")} aria-pressed={branch.current.to_string()} data-branch={id.to_string()} {onclick}><span>{ name }</span></button>
         </li>
     }
 }

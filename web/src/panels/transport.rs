@@ -14,6 +14,7 @@ use crate::state::beside::branch_name;
 use crate::state::playback::{NOTCH, SLOWEST, Speed};
 use crate::state::snapshot::Snapshot;
 use crate::svg::number::fine;
+use crate::svg::pen::css;
 use crate::widgets::popover::Popover;
 
 pub(crate) const PLAY: &str = "M4 2v10l8-5z";
@@ -49,7 +50,7 @@ pub fn Transport(props: &TransportProps) -> Html {
         <footer class={classes!("transport", props.shown.live.then_some("present"))}>
             <Buttons playing={props.playing} asks={props.shown.asks()} on={props.on.clone()} />
             <SpeedSlider speed={props.speed} adapts={props.adapts} on={props.on.clone()} />
-            <time translate="no" class="now" ~style={room_for_clock(&props.shown)}>{ clock(props.now) }</time>
+            <time translate="no" class="now" ~style={css(room_for_clock(&props.shown))}>{ clock(props.now) }</time>
             <Scrubber shown={props.shown.clone()} now={props.now} folds=true on={props.on.clone()} />
             <button type="button" class="live" aria-pressed={props.shown.live.to_string()} title="Go to the latest instant (L)" onclick={live}>{ "Back to live" }</button>
             <CompareMenu branches={branch_names(&props.shown)} protocol={props.shown.view.protocol} is_beside={props.shown.tapes.len() > 1} on={props.on.clone()} />

@@ -15,6 +15,7 @@ use crate::pictures::clients::behind_note;
 use crate::state::action::Action;
 use crate::state::desk::Refusal;
 use crate::state::snapshot::Snapshot;
+use crate::svg::pen::css;
 use crate::widgets::words::{Words, worded};
 
 const EMPTY: &str = "There are no znodes yet. ZooKeeper keeps its data in znodes, which form a tree like files and folders. Clients create them.";
@@ -116,7 +117,7 @@ fn row(props: &ZnodesProps, znode: &ZnodeView, first: bool) -> Html {
                 type="button"
                 role="treeitem"
                 class={classes!("znode", difference, lit.then_some("lit"))}
-                ~style={format!("--depth:{depth}")}
+                ~style={css(format!("--depth:{depth}"))}
                 aria-level={(depth + 1).to_string()}
                 tabindex={if first { "0" } else { "-1" }}
                 data-znode={znode.path.clone()}

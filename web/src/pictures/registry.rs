@@ -8,7 +8,7 @@ use quorumscope_core::scene::Table;
 use quorumscope_core::sim::World;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::view::marks::{former_copies, last_applied};
-use quorumscope_core::view::{About, Sentence, View, board_of, revisions_of, storage_of};
+use quorumscope_core::view::{About, Sentence, board_of, revisions_of, storage_of};
 use yew::prelude::*;
 
 use super::board::Board;
@@ -19,21 +19,12 @@ use super::history::{History, HistoryScene};
 use super::load::Load;
 use super::revisions::{Revisions, RevisionsScene};
 use crate::fixed::Fixed;
-use crate::input::face::Parts;
 use crate::input::intent::Intent;
-use crate::state::model::Model;
+use crate::state::controller::{self, PictureInput as Input};
 
 /// The pictures from top to bottom. Each takes its data from the run if it is among the parts that are shown.
 const TABLE: [fn(&Input, &mut Source) -> Option<Picture>; 7] =
     [form, clients, load, history, revisions, disk, board];
-
-/// The run at one instant, and what is shown of it.
-pub(crate) struct Input<'a> {
-    pub(crate) model: &'a Model,
-    pub(crate) view: &'a Rc<View>,
-    pub(crate) parts: Parts,
-    pub(crate) is_laboratory: bool,
-}
 
 /// The kind of room that a picture needs.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -55,7 +46,7 @@ pub(crate) struct Picture {
     /// Its own state line.
     state: Option<Vec<Sentence>>,
     /// Whether time should slow down for it, if that does not depend on the ring's messages.
-    pub(crate) is_eventful: Option<bool>,
+    is_eventful: Option<bool>,
     pub(crate) draw: Box<dyn Fn(Rc<About>, Callback<Intent>) -> Html>,
 }
 
@@ -84,22 +75,26 @@ pub(crate) struct Pictures {
 }
 
 impl Pictures {
-    pub(crate) fn take(&mut self, input: &Input) {
-        self.rows = TABLE.map(|take| take(input, &mut self.source));
-    }
-
-    /// Takes only the form. Its messages move, so it is taken in every frame.
-    pub(crate) fn take_form(&mut self, input: &Input) {
-        self.rows[0] = form(input, &mut self.source);
-    }
-
     pub(crate) fn shown(&self) -> impl Iterator<Item = &Picture> {
         self.rows.iter().flatten()
     }
+}
 
-    /// The state line of the topmost picture that has one.
-    pub(crate) fn state(&self) -> Option<&Vec<Sentence>> {
+impl controller::Pictures for Pictures {
+    fn take(&mut self, input: &Input) {
+        self.rows = TABLE.map(|take| take(input, &mut self.source));
+    }
+
+    fn take_form(&mut self, input: &Input) {
+        self.rows[0] = form(input, &mut self.source);
+    }
+
+    fn state(&self) -> Option<&Vec<Sentence>> {
         self.shown().find_map(|picture| picture.state.as_ref())
+    }
+
+    fn is_eventful(&self) -> Option<bool> {
+        self.shown().find_map(|picture| picture.is_eventful)
     }
 }
 

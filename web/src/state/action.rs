@@ -161,6 +161,50 @@ pub enum Action {
     WhatIf(super::what_if::WhatIf),
     /// Select this and open its panel. For a server, that is the look inside.
     Inspect(Target),
+    /// Open, store or go through the reader's runs.
+    #[doc(hidden)]
+    Runs(Request),
+    /// Move through the events of the server that is looked into.
+    #[doc(hidden)]
+    Inside(super::inside::Wish),
+    /// A timer of the controller has run out.
+    #[doc(hidden)]
+    Timeout(Timer),
+}
+
+/// What the reader asks of the run as a document.
+#[doc(hidden)]
+#[derive(Clone, PartialEq, Debug)]
+pub enum Request {
+    Redo,
+    New,
+    /// Read the recent runs. The menu asks when it opens, so the list does not change under the pointer.
+    List,
+    /// Open or remove the recent run with this id.
+    Open(String),
+    Remove(String),
+    StopOpening,
+    ChooseFile,
+    SaveFile,
+    /// Show more of the story.
+    EarlierRows,
+    /// Of the rows with this subject, the reader has clicked the one at this place.
+    Row(Subject, usize),
+}
+
+/// Work that the controller has put off.
+#[doc(hidden)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Timer {
+    /// Let the live region speak again.
+    Speak,
+    /// Add the panels to the laboratory's first frame.
+    FirstFrame,
+    Store,
+    /// Replay the next slice of a run that is being opened.
+    Replay,
+    /// Do the next slice of the search for a disaster.
+    Search,
 }
 
 impl Action {

@@ -18,11 +18,12 @@ use yew::Callback;
 
 use super::action::Action;
 use super::desk::Desk;
+use super::diagram::DiagramSource;
 use super::log_window::{LogWindow, end_of};
 use super::model::{Model, Notice};
 use super::playback::{FIRST_SLICE, SLICE_MS};
-use super::scribe::Scribe;
 use super::snapshot::{self, Marked, Snapshot};
+use super::store::{Kept, kept};
 use crate::fixed::Fixed;
 use crate::input::intent::Intent;
 use crate::menus::offers;
@@ -91,7 +92,9 @@ pub struct Beside {
     /// The part of its logs that is shown.
     pub log: LogWindow,
     /// Takes it down for the space-time diagram.
-    pub(crate) scribe: Scribe,
+    pub(crate) diagram: DiagramSource,
+    /// The data of the run, and of its twin.
+    pub(crate) kept: [Rc<Kept>; 2],
     /// What the comparison says.
     pub shown: Fixed<Compared>,
     /// Whether it has yet to come to where the run is.
@@ -124,7 +127,7 @@ pub struct Compared {
 
 impl Beside {
     /// A twin for the model's run.
-    fn open(model: &Model, on: &Callback<Action>) -> Result<Self, NoTwin> {
+    fn open(model: &Model) -> Result<Self, NoTwin> {
         let other = if let Some(branch) = model.other_branch() {
             let mut player = model.player().clone();
             // A branch that is offered exists.
@@ -141,12 +144,13 @@ impl Beside {
             header: model.player().header().clone(),
             view,
             log: LogWindow::default(),
-            scribe: Scribe::default(),
+            diagram: DiagramSource::default(),
+            kept: Default::default(),
             shown,
             is_behind: true,
             told: 0,
-            on_intent: on.reform(Action::Twin),
-            on_window: on.reform(Action::TwinLog),
+            on_intent: Callback::noop(),
+            on_window: Callback::noop(),
         })
     }
 
@@ -229,7 +233,7 @@ impl Beside {
                 break;
             }
         }
-        self.scribe.follow(twin, self.run, !details);
+        self.diagram.follow(twin, self.run, !details);
     }
 
     /// Takes what the comparison says; has the page say what was newly left out.
@@ -252,6 +256,24 @@ impl Beside {
             self.told = shown.left.len();
         }
         self.shown = Fixed::new(shown);
+    }
+
+    /// Adds the second run to the snapshot of the first.
+    pub(crate) fn complete(
+        &mut self,
+        model: &mut Model,
+        desk: &Desk,
+        mut run: Snapshot,
+    ) -> Snapshot {
+        self.read(model);
+        let both = [(model.player(), &run.view), (self.player(), &self.view)];
+        self.kept = both.map(|(player, view)| Rc::new(kept(player.world(), view)));
+        run.tapes = self.tapes(run.tapes);
+        run.difference = self.shown.stories.parting();
+        if desk.of_twin {
+            run = self.snapshot(model, desk, run);
+        }
+        run
     }
 
     /// The records of both, Raft's first.
@@ -407,18 +429,28 @@ fn compared(other: &Other, model: &Model) -> Compared {
 
 /// Opens or closes what stands beside the model's run, as the model says.
 pub fn attend(beside: &mut Option<Box<Beside>>, model: &mut Model, on: &Callback<Action>) {
+    if open_or_close(beside, model)
+        && let Some(opened) = beside
+    {
+        opened.on_intent = on.reform(Action::Twin);
+        opened.on_window = on.reform(Action::TwinLog);
+    }
+}
+
+/// Returns whether it has opened a second run.
+pub(crate) fn open_or_close(beside: &mut Option<Box<Beside>>, model: &mut Model) -> bool {
     if !model.is_compared() && model.other_branch().is_none() {
         *beside = None;
-        return;
+        return false;
     }
     let is_current = |open: &Beside| {
         (open.run, open.branch()) == (model.number(), model.other_branch())
             && open.header == *model.player().header()
     };
     if beside.as_deref().is_some_and(is_current) {
-        return;
+        return false;
     }
-    match Beside::open(model, on) {
+    match Beside::open(model) {
         Ok(opened) => *beside = Some(Box::new(opened)),
         Err(error) => {
             *beside = None;
@@ -429,6 +461,7 @@ pub fn attend(beside: &mut Option<Box<Beside>>, model: &mut Model, on: &Callback
             });
         }
     }
+    beside.is_some()
 }
 
 /// What is lit up in the other run where this is pointed at in one: servers and clients are the

@@ -64,6 +64,8 @@ pub struct Desk {
     pub(crate) shown_pane: Option<Pane>,
     /// Whether the reader, an example or a scenario has chosen the clients' view over the servers' view.
     pub(crate) shows_clients: bool,
+    /// Whether the clients' view is on the screen: it is chosen, and the system has one.
+    pub(crate) in_clients_view: bool,
     /// Set while the dialog of the scenarios shows its page **What if…**.
     pub(crate) what_if: Option<super::what_if::WhatIf>,
     pub(crate) legend: bool,
@@ -210,6 +212,7 @@ impl Desk {
             shown_pane: None,
             what_if: None,
             shows_clients: false,
+            in_clients_view: false,
             legend: false,
             every_event: false,
         }

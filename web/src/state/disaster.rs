@@ -11,7 +11,8 @@ use super::draft::modernize;
 use super::model::{Complaint, Met, Model};
 use super::playback::Speed;
 use super::what_if::Prediction;
-use crate::browser::frames::{clock, millis};
+use crate::browser::clock;
+use crate::browser::frames::millis;
 
 /// How long one slice takes, in milliseconds: half a frame.
 const SLICE_MS: f64 = 8.0;
@@ -71,6 +72,10 @@ pub enum Stage {
 }
 
 impl Disaster {
+    pub(crate) fn is_searching(&self) -> bool {
+        matches!(&self.stage, Stage::Searching { search, .. } if !search.is_exhausted())
+    }
+
     /// Searches for one slice. Whether there is more to do.
     pub(crate) fn go_on(&mut self) -> bool {
         let deadline = clock() + SLICE_MS;
@@ -160,8 +165,8 @@ impl Disaster {
     }
 }
 
-/// Gives `model` a new search. Returns whether it replaces one that was still running.
-pub(crate) fn start(model: &mut Model, prediction: Option<Prediction>) -> Result<bool, Complaint> {
+/// Gives `model` a new search.
+pub(crate) fn start(model: &mut Model, prediction: Option<Prediction>) -> Result<(), Complaint> {
     let complaint = |text: &str| Complaint {
         column: None,
         text: text.to_owned(),
@@ -176,8 +181,6 @@ pub(crate) fn start(model: &mut Model, prediction: Option<Prediction>) -> Result
     }
     let search = Search::new(header).ok_or_else(|| complaint("no cluster has these settings"))?;
     model.pause();
-    let searches = |disaster: &Disaster| matches!(&disaster.stage, Stage::Searching { search, .. } if !search.is_exhausted());
-    let is_searching = model.disaster.as_ref().is_some_and(searches);
     let last = model.disaster.take();
     let before = last.map_or_else(|| model.met(), |last| last.before);
     model.disaster = Some(Disaster {
@@ -190,5 +193,5 @@ pub(crate) fn start(model: &mut Model, prediction: Option<Prediction>) -> Result
             steps: None,
         },
     });
-    Ok(is_searching)
+    Ok(())
 }

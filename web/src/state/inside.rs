@@ -1,6 +1,5 @@
 //! The look inside one server: what the reader asks of it, and what the panel is given.
 
-use std::cell::Cell;
 use std::rc::Rc;
 
 use quorumscope_core::history::{Lens, Player};
@@ -8,11 +7,11 @@ use quorumscope_core::ids::{EventId, ServerId};
 use quorumscope_core::time::Time;
 use quorumscope_core::view::Hop;
 use quorumscope_core::view::inside::{InsideView, Moment};
-use yew::Callback;
 
 /// What the reader wants of the panel.
+#[doc(hidden)]
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) enum Wish {
+pub enum Wish {
     /// Go to the server's event before the one that is shown.
     Back,
     /// Run to its next event, or until the rule of this name decides.
@@ -35,7 +34,6 @@ pub(crate) struct Shown {
     pub(crate) can_switch: bool,
     /// Why the run has not moved as the reader wished.
     pub(crate) remark: Option<Rc<str>>,
-    pub(crate) on: Callback<Wish>,
 }
 
 impl Shown {
@@ -59,8 +57,7 @@ pub(crate) enum Run {
 pub(crate) struct Inside {
     pub(crate) shown: Shown,
     /// The wish that the next refresh carries out.
-    pub(crate) wish: Rc<Cell<Option<Wish>>>,
-    pub(crate) is_connected: bool,
+    pub(crate) wish: Option<Wish>,
     /// The server that the reader of a figure has chosen.
     pub(crate) chosen: Option<ServerId>,
     lens: Option<((Run, ServerId, bool), Lens)>,

@@ -1,9 +1,12 @@
-//! A run and how it is watched, without a screen; two of them side by side.
+//! A run and how it is watched, without a screen. `controller` joins the parts.
 
 pub mod action;
 pub mod beside;
+pub(crate) mod clients_scene;
+pub(crate) mod controller;
 pub mod crossing;
 pub mod desk;
+pub(crate) mod diagram;
 pub(crate) mod disaster;
 pub mod draft;
 pub(crate) mod endings;
@@ -12,6 +15,7 @@ pub mod given;
 pub(crate) mod headline;
 pub(crate) mod inside;
 pub mod keys;
+pub(crate) mod launch;
 #[cfg_attr(
     not(feature = "full"),
     allow(dead_code, reason = "figures keep no runs")
@@ -25,9 +29,10 @@ pub mod pane;
 pub mod playback;
 pub(crate) mod programs;
 pub mod scenarios;
-pub(crate) mod scribe;
+pub(crate) mod sharing;
 pub mod snapshot;
 pub(crate) mod store;
+pub(crate) mod sweep;
 pub(crate) mod terminal;
 pub(crate) mod tries;
 pub(crate) mod what_if;

@@ -1,16 +1,8 @@
 //! The scripts that come with the page.
 
-use js_sys::{Function, Promise, Reflect};
 use quorumscope_core::script::{self, Protocol};
 use quorumscope_core::spec::Ability;
-use wasm_bindgen::{JsCast, JsValue};
-use wasm_bindgen_futures::JsFuture;
-use web_sys::HtmlElement;
-use yew::Callback;
-use yew::platform::spawn_local;
 
-use super::action::Action;
-use super::model::Notice;
 use super::pane::Pane;
 use crate::input::settings;
 
@@ -38,31 +30,6 @@ pub struct Scenario {
     /// The script.
     #[cfg(test)]
     pub script: &'static str,
-}
-
-impl Scenario {
-    /// Asks the element for the script, and has it run.
-    pub fn fetch(&'static self, host: &HtmlElement, on: Callback<Action>) {
-        let text = text(host.clone(), format!("scenarios/{}.scope", self.file));
-        spawn_local(async move {
-            on.emit(match text.await {
-                Ok(script) => {
-                    Action::Load(script.as_string().unwrap_or_default().into(), self.title)
-                }
-                Err(error) => Action::Notify(Notice {
-                    title: format!("The scenario “{}” cannot be fetched.", self.title),
-                    errors: vec![js_sys::Object::from(error).to_string().into()],
-                }),
-            });
-        });
-    }
-}
-
-/// The text of a file that comes with the element, which knows where it is.
-async fn text(host: HtmlElement, file: String) -> Result<JsValue, JsValue> {
-    let read: Function = Reflect::get(&host, &"file".into())?.dyn_into()?;
-    let text: Promise = read.call1(&host, &file.into())?.dyn_into()?;
-    JsFuture::from(text).await
 }
 
 /// The title of a cluster to which nothing is done: what the page opens with.

@@ -17,16 +17,20 @@ use quorumscope_core::view::{
 use yew::AttrValue;
 
 use super::action::Tab;
+use super::clients_scene::Scene;
 use super::desk::{Desk, Dialog};
 use super::model::{Exchange, Model};
 use super::store::Store;
 use super::terminal::Terminals;
+use crate::fixed::Fixed;
 use crate::input::face::Face;
 use crate::input::intent::Target;
 use crate::inspector::facts::{self, Details, Fact};
 use crate::inspector::watches;
+use crate::menus::cluster::ClusterAct;
 use crate::menus::data::VersionsRead;
 use crate::menus::offers::{self, Offer};
+use crate::menus::split::Sides;
 use crate::menus::{etcd, file_server};
 
 /// How many milliseconds pass between two snapshots while the run plays.
@@ -70,6 +74,11 @@ pub struct Snapshot {
     pub(crate) busy: Vec<(Time, Time)>,
     /// The versions that conditional writes ask for.
     pub(crate) versions_read: Rc<VersionsRead>,
+    /// The buttons below the laboratory's ring, and the splits that it offers.
+    pub(crate) acts: Rc<[ClusterAct]>,
+    pub(crate) sides: Rc<Sides>,
+    /// The picture of the clients' view, while that is on the screen.
+    pub(crate) clients_scene: Option<Fixed<Scene>>,
     /// What the service keeps.
     pub(crate) store: Option<Rc<Store>>,
     /// The event that is explained, and its causal past, newest first.
@@ -98,7 +107,7 @@ pub struct Snapshot {
     pub offers: Vec<Offer>,
     /// What the open menu lists.
     pub menu: Vec<Offer>,
-    /// What the thing with the open menu is at this instant.
+    /// Always none. Programs for earlier releases may read it.
     pub explained: Option<String>,
     /// Of the change of members or the settings that are being put together: why they cannot be.
     pub objection: Option<String>,
@@ -185,6 +194,9 @@ fn plain(player: &Player, view: &Rc<View>) -> Snapshot {
         thinned_until: player.story_thinned_until(),
         busy: player.busy_spans().filter(|_| crate::FULL).collect(),
         versions_read: Rc::default(),
+        acts: Rc::default(),
+        sides: Rc::default(),
+        clients_scene: None,
         store: None,
         difference: None,
         why: None,
@@ -294,8 +306,6 @@ pub fn take(model: &mut Model, desk: &Desk, view: &Rc<View>) -> Snapshot {
             }
             Face::Figure(_) => offers::brief(menu),
         },
-        // The page adds the sentence, which belongs to the stage.
-        explained: None,
         objection: match &desk.dialog {
             Some(Dialog::Members(members)) if crate::FULL => model.refusal(&members.line()),
             Some(Dialog::Settings(draft)) if crate::FULL => draft.objection(),

@@ -1,6 +1,7 @@
 //! The shapes of which pictures are made, and the frame around them.
 
 use quorumscope_core::view::About;
+use wasm_bindgen::JsValue;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -22,6 +23,15 @@ pub(crate) fn use_picture<F: FnOnce(Size) -> Html>(draw: F) -> Html {
     let host = use_node_ref();
     let size = use_size(&host, DEFAULT_SIZE);
     html! { <div class="co-host" ref={host}><div>{ for size.map(draw) }</div></div> }
+}
+
+/// A value for the property `~style`. Markup that is drawn without a browser has no properties, and no JavaScript to hold them.
+pub(crate) fn css(rules: impl Into<JsValue>) -> JsValue {
+    if cfg!(target_family = "wasm") {
+        rules.into()
+    } else {
+        JsValue::UNDEFINED
+    }
 }
 
 /// The `<svg>` of a picture. `units` is its size in its own units, and `height` is in pixels.

@@ -2,28 +2,16 @@
 
 use std::rc::Rc;
 
-use quorumscope_core::scene::Table;
 use quorumscope_core::view::abbreviate;
 use yew::prelude::*;
 
 use super::nodes::tag;
 use crate::panels::parts::badge;
 use crate::pictures::board::Board;
-use crate::state::store::Node;
+use crate::state::store::{Kept, Node};
 
 /// As many nodes as one run lists. Those that differ come first.
 const MAX_NODES: usize = 40;
-
-/// What one of two runs keeps.
-#[derive(PartialEq, Default)]
-pub(crate) struct Kept {
-    /// What the nodes are, and whose: `Znodes on S3`.
-    pub(crate) title: String,
-    pub(crate) nodes: Vec<Node>,
-    pub(crate) omitted: usize,
-    /// The tables of a service without nodes.
-    pub(crate) tables: Option<Rc<[Table]>>,
-}
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {

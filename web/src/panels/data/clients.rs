@@ -20,7 +20,7 @@ use crate::state::action::Action;
 use crate::state::programs::Programs;
 use crate::svg::geometry::Size;
 use crate::svg::number::num;
-use crate::svg::pen::DEFAULT_SIZE;
+use crate::svg::pen::{DEFAULT_SIZE, css};
 use crate::svg::size::use_size;
 
 /// On a larger stage, everything grows, so that a lecture hall can read it.
@@ -96,7 +96,7 @@ pub(crate) fn ClientsView(props: &ViewProps) -> Html {
     );
     html! {
         <section class="room-clients clients-view" ref={host} aria-label={format!("Clients and {}s", scene.view.node_word)}>
-            <div class="scroller"><div class="sheet" ~style={style}>
+            <div class="scroller"><div class="sheet" ~style={css(style)}>
                 { tree_controls(props, &layout, &open, &scroll) }
                 <div {onwheel}>{ picture::picture(&drawing, &layout, layout.height) }</div>
                 <div>{ for cards().map(|(client, card)| card_controls(props, client, card.frame, card.terminal_top, enlarge(client.id))) }</div>
@@ -128,7 +128,7 @@ fn tree_controls(
     let start =
         offers::free_client(&data.shown.view).map(|id| gentle("+ Client", format!("client {id}")));
     html! {
-        <div class="tree-controls" ~style={placed(layout.service)}>
+        <div class="tree-controls" ~style={css(placed(layout.service))}>
             { header(data, store, open, Some(&props.scene.view)) }
             if let Open::Form(parent) = &**open {
                 { acts::create_form(data, store, parent, open) }
@@ -197,10 +197,10 @@ fn card_controls(
     };
     // A hidden terminal stays in the page, so that it keeps a half-typed line.
     html! {
-        <div key={id.position()} class={classes!("card-controls", client_class(id))} role="group" aria-label={format!("Client {id}")} data-card={id.to_string()} ~style={placed(frame)}>
+        <div key={id.position()} class={classes!("card-controls", client_class(id))} role="group" aria-label={format!("Client {id}")} data-card={id.to_string()} ~style={css(placed(frame))}>
             <p>{ for faults.iter().skip(skipped).map(|act| button(act, on)) }</p>
             if !is_program {
-                <div hidden={terminal_top.is_none()} ~style={terminal_top.map(|top| format!("top:{}px", num(top)))}>
+                <div hidden={terminal_top.is_none()} ~style={css(terminal_top.map(|top| format!("top:{}px", num(top))))}>
                     <Terminal client={id} shown={shown.clone()} on={on.clone()} />
                     { enlarge }
                 </div>

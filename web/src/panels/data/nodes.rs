@@ -16,6 +16,7 @@ use crate::panels::znodes::{difference, walk};
 use crate::pictures::ring::{client_class, tone_class};
 use crate::state::action::Action;
 use crate::state::store::{Store, Tag};
+use crate::svg::pen::css;
 use crate::widgets::words::worded;
 
 /// From so many nodes on, the tree has a filter.
@@ -256,7 +257,7 @@ fn Row(props: &RowProps) -> Html {
     );
     html! {
         <li role="none">
-            <button type="button" role="treeitem" {class} ~style={format!("--depth:{}", node.depth)} title={path.clone()}
+            <button type="button" role="treeitem" {class} ~style={css(format!("--depth:{}", node.depth))} title={path.clone()}
                 aria-level={(node.depth + 1).to_string()} aria-selected={props.is_open.to_string()} tabindex={if props.is_first { "0" } else { "-1" }}
                 aria-expanded={(props.listed.below > 0).then(|| (!props.listed.is_folded).to_string())} onkeydown={props.keys()}
                 data-znode={path.clone()} data-target={path.clone()} data-on={on.join(" ")}

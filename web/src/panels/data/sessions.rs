@@ -9,6 +9,7 @@ use crate::panels::parts::badge;
 use crate::pictures::ring::client_class;
 use crate::state::action::Action;
 use crate::state::store::{Session, Store};
+use crate::svg::pen::css;
 
 pub(super) fn sessions(props: &Props, store: &Store) -> Html {
     let live = store.sessions.iter().filter(|session| !session.is_absent);
@@ -39,7 +40,7 @@ fn Row(RowProps { session, on }: &RowProps) -> Html {
         <>
             { for session.client.map(badge) }
             { tag(&session.place) }
-            <span class={classes!(share.map(|_| "bar"))} ~style={format!("--left:{}%", share.unwrap_or(0))}></span>
+            <span class={classes!(share.map(|_| "bar"))} ~style={css(format!("--left:{}%", share.unwrap_or(0)))}></span>
             <span class="left" title={session.rounding}>{ " " }{ &session.left }</span>
             <span class="notes">{ for session.notes.iter().map(tag) }</span>
         </>

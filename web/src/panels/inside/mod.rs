@@ -37,7 +37,7 @@ pub(crate) fn Inside(props: &InsideProps) -> Html {
             .position(|rule| rule.bearing == Bearing::Decides)
     });
     let pick = Callback::from(move |name| picked.set(Some(name)));
-    let wish = |wish: Wish| shown.on.reform(move |_: MouseEvent| wish.clone());
+    let wish = |wish| ask(&props.on, wish);
     let server = view.server;
     html! {
         <>
@@ -48,7 +48,7 @@ pub(crate) fn Inside(props: &InsideProps) -> Html {
                     None => html! { <p class="handled hint">{ no_event(view) }</p> },
                 } }
                 <div class="folds">
-                    { recent(view, shown) }
+                    { recent(view, shown, &props.on) }
                     { props.children.clone() }
                 </div>
             </div>
@@ -65,6 +65,10 @@ pub(crate) fn Inside(props: &InsideProps) -> Html {
     }
 }
 
+fn ask(on: &Callback<Action>, wish: Wish) -> Callback<MouseEvent> {
+    on.reform(move |_| Action::Inside(wish.clone()))
+}
+
 fn no_event(view: &InsideView) -> String {
     if view.searched_from == Time::ZERO {
         format!("Routine aside, {} has had no event yet.", view.server)
@@ -78,13 +82,12 @@ fn no_event(view: &InsideView) -> String {
 }
 
 /// The server's events around this instant, each a click away.
-fn recent(view: &InsideView, shown: &Shown) -> Html {
+fn recent(view: &InsideView, shown: &Shown, on: &Callback<Action>) -> Html {
     let current = view.event.as_ref().map(|event| &event.moment);
     let row = |moment: &Moment| {
-        let wish = Wish::GoTo(moment.clone());
         html! {
             <li>
-                <button type="button" aria-current={(Some(moment) == current).then_some("true")} onclick={shown.on.reform(move |_: MouseEvent| wish.clone())}>
+                <button type="button" aria-current={(Some(moment) == current).then_some("true")} onclick={ask(on, Wish::GoTo(moment.clone()))}>
                     <span>{ &moment.title }</span><time translate="no">{ clock(moment.time) }</time>
                 </button>
             </li>
@@ -96,7 +99,7 @@ fn recent(view: &InsideView, shown: &Shown) -> Html {
             <summary>{ "Its recent events" }</summary>
             <ol>{ for view.recent.iter().map(row) }</ol>
             <label>
-                <input type="checkbox" checked={with_routine} onchange={shown.on.reform(move |_: Event| Wish::Routine(!with_routine))} />
+                <input type="checkbox" checked={with_routine} onchange={on.reform(move |_: Event| Action::Inside(Wish::Routine(!with_routine)))} />
                 { "Include heartbeats and other routine" }
             </label>
         </details>
@@ -118,7 +121,7 @@ pub(crate) fn InsidePart(props: &InsidePartProps) -> Html {
     let choice = |server: ServerId| {
         html! {
             <button type="button" aria-pressed={(shown.server == Some(server)).to_string()} data-inside={server.to_string()}
-                onclick={shown.on.reform(move |_: MouseEvent| Wish::Server(server))}>{ server.to_string() }</button>
+                onclick={ask(&props.on, Wish::Server(server))}>{ server.to_string() }</button>
         }
     };
     html! {

@@ -3,7 +3,6 @@
 mod card;
 mod layout;
 mod lines;
-mod scene;
 mod service;
 mod stage;
 
@@ -14,12 +13,12 @@ use quorumscope_core::view::About;
 use yew::prelude::*;
 
 pub(crate) use self::layout::{Frame, Layout};
-pub(crate) use self::scene::{Scene, Source};
 pub(super) use self::service::strike;
 pub(crate) use self::stage::{Focus, MIN_WIDTH_FOR_ALL_ACTS};
 use super::MIN_SCALE;
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
+pub(crate) use crate::state::clients_scene::Scene;
 use crate::svg::geometry::Size;
 use crate::svg::pen::{menu_button, svg, translate, use_picture};
 

@@ -27,6 +27,7 @@ use crate::fixed::Fixed;
 use crate::state::action::Action;
 use crate::svg::geometry::Size;
 use crate::svg::number::num;
+use crate::svg::pen::css;
 use crate::svg::size::use_size;
 use crate::widgets::{clock, icon};
 
@@ -81,7 +82,7 @@ pub fn TimeDiagram(props: &TimeDiagramProps) -> Html {
         .pitch
         .map(|pitch| format!("height:{}px", num(height_of(width, &props.diagram, pitch))));
     let Some(size) = size else {
-        return html! { <div class="time-room" ref={host} ~style={height}></div> };
+        return html! { <div class="time-room" ref={host} ~style={css(height)}></div> };
     };
     let other = props.other.as_ref().map(|other| &***other);
     // A small system decides within a few round trips, and has no election timers to show.
@@ -113,7 +114,7 @@ pub fn TimeDiagram(props: &TimeDiagramProps) -> Html {
         // Without a node in this place, what stands before it is drawn anew and loses the focus.
         .unwrap_or_default();
     html! {
-        <div class="time-room" ref={host.clone()} ~style={height}>
+        <div class="time-room" ref={host.clone()} ~style={css(height)}>
             { picture(props, &hands, pointing.shown(), hands.past()) }
             { save(&host) }
             { zoom.unwrap_or_default() }
@@ -267,6 +268,6 @@ fn explain(pointing: &Pointing, chart: &Chart, runs: Protocol) -> Option<Html> {
     let left = (x + 12.0).min(chart.head + chart.width - WIDEST).max(0.0);
     let bottom = chart.height - y + 14.0;
     Some(html! {
-        <p class="pointer-note" aria-hidden="true" ~style={format!("left:{}px;bottom:{}px", num(left), num(bottom))}><b>{ title }</b>{ text }</p>
+        <p class="pointer-note" aria-hidden="true" ~style={css(format!("left:{}px;bottom:{}px", num(left), num(bottom)))}><b>{ title }</b>{ text }</p>
     })
 }

@@ -90,7 +90,7 @@ pub(crate) struct Source {
     others: Vec<(Companion, Chronicler)>,
     /// The first run where the reader has met it. Pictures mark what has changed since.
     start: Option<(Position, World)>,
-    pub(crate) clients: crate::pictures::clients::Source,
+    pub(crate) clients: crate::state::clients_scene::Source,
 }
 
 impl Source {

@@ -36,6 +36,7 @@ use crate::inspector::slots::has_slots;
 use crate::state::log_window::{LogWindow, end_of};
 use crate::svg::geometry::Size;
 use crate::svg::number::num;
+use crate::svg::pen::css;
 use crate::svg::size::use_size;
 
 /// See [`LogGrid`].
@@ -348,7 +349,7 @@ fn explain(
         format!("bottom:{}px", num(sheet.height(rows.len()) - top + 4.0))
     };
     Some(html! {
-        <p class="pointer-note" aria-hidden="true" ~style={format!("left:{left}px;{upright}")}><b>{ title }</b>{ text }</p>
+        <p class="pointer-note" aria-hidden="true" ~style={css(format!("left:{left}px;{upright}"))}><b>{ title }</b>{ text }</p>
     })
 }
 

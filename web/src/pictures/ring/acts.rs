@@ -15,6 +15,7 @@ use crate::menus::server::main_acts;
 use crate::state::action::Action;
 use crate::svg::maths;
 use crate::svg::number::num;
+use crate::svg::pen::css;
 
 /// The size of the letters in pixels, in a picture that is not magnified.
 const LETTERS: f64 = 13.0;
@@ -80,7 +81,7 @@ fn Bar(props: &BarProps) -> Html {
         }
     };
     html! {
-        <div class="near-acts" role="group" aria-label={format!("Main actions of {id}")} ~style={style(&props.layout.0, id, props.zoom).unwrap_or_default()}>
+        <div class="near-acts" role="group" aria-label={format!("Main actions of {id}")} ~style={css(style(&props.layout.0, id, props.zoom).unwrap_or_default())}>
             { for props.offers.iter().enumerate().map(button).chain(inside) }
         </div>
     }

@@ -1,7 +1,6 @@
 //! The panel of a sweep: its form in the laboratory, its plot, and its buttons.
 
-pub(crate) mod bench;
-mod plot;
+pub(crate) mod plot;
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -14,9 +13,9 @@ use web_sys::{
 use yew::platform::{spawn_local, time::sleep};
 use yew::prelude::*;
 
-use self::bench::{Bench, Handle};
 use self::plot::{RUN, plot};
 use crate::browser::frames::{clock, window};
+use crate::state::sweep::{Bench, Handle};
 use crate::svg::pen::DEFAULT_SIZE;
 use crate::svg::size::use_size;
 

@@ -7,8 +7,6 @@
 mod limits;
 pub(crate) mod record;
 
-#[cfg(not(test))]
-use js_sys::{Date, Math};
 use quorumscope_core::script::Protocol;
 use quorumscope_core::spec::Ability;
 
@@ -16,9 +14,8 @@ use self::limits::put;
 pub(crate) use self::limits::{MAX_RUN_BYTES, MAX_RUNS};
 use self::record::{Head, Record, Unreadable};
 use super::model::Notice;
-#[cfg(test)]
-use crate::browser::fake::{Date, Math};
 use crate::browser::storage::Store;
+use crate::browser::{Date, Math};
 
 const PREFIX: &str = "quorumscope.run:";
 const LIMITS: &str = "This browser keeps at most 20 runs in which you have acted, and 2\u{a0}MB of them. To keep a run for good";

@@ -140,9 +140,16 @@ impl Model {
         }
     }
 
-    /// Stores the run if it has changed.
-    pub(crate) fn store(&mut self) {
+    /// Stores the run if it has changed. Returns whether that has given it a name, or the reader a notice.
+    pub(crate) fn store(&mut self) -> bool {
+        let news = |model: &Self| {
+            let keeping = model.keeping.as_ref();
+            let id = keeping.map(|keeping| keeping.library.stamp.id.clone());
+            (id, model.notices.len())
+        };
+        let before = news(self);
         self.store_as(false);
+        news(self) != before
     }
 
     fn store_as(&mut self, is_left: bool) {

@@ -7,10 +7,7 @@ use quorumscope_core::script::Protocol;
 
 use super::keeping::notice;
 use super::{Model, Notice};
-#[cfg(test)]
-use crate::browser::fake::clock;
-#[cfg(not(test))]
-use crate::browser::frames::clock;
+use crate::browser::clock;
 use crate::state::library::record::{self, Record, Unreadable};
 use crate::state::library::{Library, Stamp};
 use crate::state::scenarios::SCENARIOS;

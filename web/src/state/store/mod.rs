@@ -1,5 +1,6 @@
 //! What a service keeps, in one form for all services: nodes with their owners and watchers, and sessions that run down.
 
+mod kept;
 mod services;
 mod znodes;
 
@@ -8,6 +9,7 @@ use quorumscope_core::scene::Tone;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{ClientStatus, ClientView, Difference, TimerView, abbreviate};
 
+pub(crate) use kept::{Kept, kept};
 pub(crate) use services::{of_clients, of_files, of_keys};
 pub(crate) use znodes::of_znodes;
 

@@ -1,4 +1,4 @@
-//! Takes the data of the picture from the run.
+//! Takes the data of the picture `clients` from the run.
 
 use std::rc::Rc;
 
@@ -10,18 +10,18 @@ use quorumscope_core::view::{
     CoordinationView, Effect, Subject, View, WatchStatus, coordination_of, coordination_on,
 };
 
-use crate::state::endings::Endings;
-use crate::state::model::Model;
+use super::endings::Endings;
+use super::model::Model;
 
 /// What the picture shows, taken at one instant.
 pub(crate) struct Scene {
     pub(crate) cluster: Rc<View>,
     pub(crate) view: CoordinationView,
-    pub(super) trail: Trail,
+    pub(crate) trail: Trail,
     /// Whether the picture fills the laboratory's stage. The ring beside it then shows the servers.
-    pub(super) is_staged: bool,
+    pub(crate) is_staged: bool,
     /// The server whose tree the reader has chosen, while it is down.
-    pub(super) absent: Option<ServerId>,
+    pub(crate) absent: Option<ServerId>,
 }
 
 impl Scene {
@@ -32,7 +32,7 @@ impl Scene {
     }
 
     /// The place of the node that the latest request or event has touched, or else of a node that has changed.
-    pub(super) fn latest_change(&self) -> Option<usize> {
+    pub(crate) fn latest_change(&self) -> Option<usize> {
         let touched = self.trail.arrows.iter().rev().find_map(|arrow| arrow.node);
         touched.or_else(|| {
             self.trail.nodes.iter().rposition(|changes| {

@@ -8,12 +8,8 @@ use quorumscope_core::ids::EventId;
 use quorumscope_core::script::Protocol;
 use quorumscope_core::spec::Ability;
 
-use super::root::App;
-use super::shell::Shell;
+use super::{Controller, Effect, Host, Pictures};
 use crate::FULL;
-use crate::browser::frames::clock;
-use crate::browser::storage::Store;
-use crate::browser::{clipboard, focus};
 use crate::input::face::{Face, shows_request};
 use crate::input::intent::{Intent, Target};
 use crate::menus::members::Members;
@@ -27,24 +23,9 @@ use crate::state::model::{Model, Notice};
 use crate::state::pane::Pane;
 use crate::state::scenarios::{self, PLAIN};
 
-/// Copies the script of a run, or tells the reader how else to get it.
-fn copy_script(script: String, shell: &Shell, on: yew::Callback<Action>) {
-    let root = shell.root.clone();
-    yew::platform::spawn_local(async move {
-        if !clipboard::copy(&script, &root).await {
-            on.emit(Action::Notify(Notice {
-                title: "The browser does not let this page copy.".to_owned(),
-                errors: vec!["Open Share, select the script, and copy it yourself.".to_owned()],
-            }));
-        }
-    });
-}
-
-impl App {
+impl<P: Pictures> Controller<P> {
     /// Does what is asked.
-    pub(crate) fn act(&mut self, shell: &Rc<Shell>, action: Action) {
-        let mut model = shell.model.borrow_mut();
-        let model = &mut *model;
+    pub(super) fn act(&mut self, model: &mut Model, host: &impl Host, action: Action) {
         if !action.only_lights() {
             self.desk.refused = None;
         }
@@ -57,6 +38,8 @@ impl App {
                 model.pause();
             }
             Action::Complete | Action::Tall(_) => {}
+            Action::Runs(request) if FULL => self.handle_request(model, request),
+            Action::Inside(wish) => self.inside.wish = Some(wish),
             Action::Follow(..)
             | Action::FollowNode(_)
             | Action::Undo(_)
@@ -69,15 +52,15 @@ impl App {
             }
             Action::Intent(intent) => self.follow_in(model, intent, false),
             // The comparison of two protocols times a client's write.
-            Action::Do(Favourite::Write) if self.offers_request(shell) && !model.is_compared() => {
-                self.request(model, shell);
+            Action::Do(Favourite::Write) if self.offers_request(host) && !model.is_compared() => {
+                self.request(model);
             }
             Action::Do(favourite) => self.favour(model, favourite),
-            Action::Close => self.close(model, shell),
-            Action::Load(script, title) => self.load_titled(shell, model, &script, title),
+            Action::Close => self.close(model),
+            Action::Load(script, title) => self.load_titled(model, &script, title),
             Action::Protocol(protocol) if FULL => {
                 self.cross(model, protocol);
-                shell.show_address(model, self.desk.scenario.unwrap_or_default());
+                self.show_address(model, self.desk.scenario.unwrap_or_default());
             }
             Action::Beside(beside) => self.put_beside(model, beside),
             Action::Twin(intent) => self.follow_in(model, intent, true),
@@ -87,27 +70,23 @@ impl App {
                 }
             }
             Action::Side(of_twin) => self.show_side(of_twin),
-            Action::Scenario(scenario) if FULL => scenario.fetch(&shell.host, self.on.clone()),
-            Action::Example(name) if FULL => self.start_example(shell, model, name),
+            Action::Scenario(scenario) if FULL => self.effects.push(Effect::Fetch(scenario)),
+            Action::Example(name) if FULL => self.start_example(model, name),
             Action::Notify(notice) => {
                 self.desk.dialog = None;
                 model.notify(notice);
             }
-            Action::CopyScript if FULL => copy_script(model.script(), shell, self.on.clone()),
+            Action::CopyScript if FULL => self.effects.push(Effect::Copy(model.script())),
             Action::Inspect(target) => self.inspect(model, target),
             Action::Dismiss => model.dismiss(),
-            Action::Disaster(_) | Action::WhatIf(_) if FULL => self.search(shell, model, &action),
+            Action::Disaster(_) | Action::WhatIf(_) if FULL => self.search(model, &action),
             Action::Answer(chosen) => model.answer(chosen),
             Action::Again => model.again(),
-            Action::FullScreen => shell.fill_screen(),
+            Action::FullScreen => self.effects.push(Effect::FullScreen),
             Action::Theme => {
-                self.desk.theme = self.desk.theme.next();
-                // The attribute has a valid name.
-                let _ = shell.host.set_attribute("theme", self.desk.theme.name());
-                if FULL && self.runs.stores() {
-                    // Without storage, the theme lasts until the page closes.
-                    let _ = Store::preferences().set("theme", self.desk.theme.name());
-                }
+                let (theme, is_stored) = (self.desk.theme.next(), self.stores());
+                self.desk.theme = theme;
+                self.effects.push(Effect::Theme { theme, is_stored });
             }
             Action::Try(lines) => self.try_lines(model, lines),
             // What is wrong with the line is shown beneath it, from the transcript.
@@ -139,7 +118,7 @@ impl App {
             | Action::Legend
             | Action::EveryEvent
             | Action::LogWindow(_) => self.lay(model, action),
-            _ => self.move_in_time(model, action),
+            _ => self.move_in_time(model, host, action),
         }
     }
 
@@ -179,7 +158,7 @@ impl App {
     }
 
     /// Steps along the path if the run stands at one of its steps, and else through the run.
-    fn move_in_time(&mut self, model: &mut Model, action: Action) {
+    fn move_in_time(&mut self, model: &mut Model, host: &impl Host, action: Action) {
         let step = model.performance().and_then(|performance| match action {
             Action::Step => Some(performance.step + 1),
             Action::StepBack => Some(performance.step.saturating_sub(1)),
@@ -195,7 +174,7 @@ impl App {
                 self.following.step = None;
                 let beside = self.beside.as_mut().filter(|_| FULL);
                 if !beside.is_some_and(|beside| beside.travel(model, &action)) {
-                    travel(model, action);
+                    travel(model, host, action);
                 }
                 if FULL {
                     model.print_answers();
@@ -382,18 +361,18 @@ impl App {
     }
 
     /// Whether the element has the act Request. A figure has it only if its author says so.
-    pub(super) fn offers_request(&self, shell: &Shell) -> bool {
+    pub(crate) fn offers_request(&self, host: &impl Host) -> bool {
         self.view.protocol.has(Ability::DirectWrites)
             && (self.desk.face == Face::Laboratory
-                || shell.show().is_some_and(|show| shows_request(&show)))
+                || host.show().is_some_and(|show| shows_request(&show)))
     }
 
-    fn request(&mut self, model: &mut Model, shell: &Shell) {
+    fn request(&mut self, model: &mut Model) {
         let selected = self.desk.selected_server();
         let rivals = cluster::rivals(&self.view, selected);
         let has_chosen = rivals.iter().any(|rival| Some(rival.id) == selected);
-        if !rivals.is_empty() && !has_chosen && focus::go_to_next_leader(&shell.root) {
-            return;
+        if !rivals.is_empty() && !has_chosen && self.desk.shown_pane != Some(Pane::Sweep) {
+            return self.effects.push(Effect::FocusNextLeader);
         }
         let refusal = match cluster::request(&self.view, selected) {
             Ok(line) => {
@@ -435,7 +414,7 @@ impl App {
         });
     }
 
-    fn close(&mut self, model: &mut Model, shell: &Shell) {
+    fn close(&mut self, model: &mut Model) {
         let is_uppermost = self.desk.menu.is_none()
             && self.desk.dialog.is_none()
             && self.desk.tab != Tab::Inspect
@@ -445,15 +424,14 @@ impl App {
             return self.explain(model, None);
         }
         if self.desk.is_clear() {
-            shell.leave_window();
-            shell.release_focus();
+            self.effects.push(Effect::Leave);
         }
         let menu_only = self.desk.menu.is_some() && self.desk.selected.is_some();
         let selected = self.desk.selected.clone();
         match self.desk.close() {
             Closed::Inspector => {
                 if let Some(Target::Server(server)) = selected {
-                    focus::return_to_server(&shell.root, server);
+                    self.effects.push(Effect::FocusServer(server));
                 }
                 model.look_away();
             }
@@ -513,12 +491,12 @@ impl App {
     }
 
     /// Starts over with a script of the page, under the reader's protocol if the script holds there.
-    fn load_titled(&mut self, shell: &Shell, model: &mut Model, script: &str, title: &'static str) {
+    fn load_titled(&mut self, model: &mut Model, script: &str, title: &'static str) {
         let kept = FULL
             .then(|| scenarios::script_under(self.view.protocol, title, script))
             .flatten();
         if self.load(model, kept.as_deref().unwrap_or(script), Some(title)) && FULL {
-            shell.show_address(model, title);
+            self.show_address(model, title);
         }
     }
 
@@ -566,7 +544,7 @@ impl App {
 }
 
 /// Moves within the run.
-fn travel(model: &mut Model, action: Action) {
+fn travel(model: &mut Model, host: &impl Host, action: Action) {
     match action {
         Action::Toggle => return model.toggle(),
         Action::Speed(speed) => return model.set_speed(speed),
@@ -576,7 +554,9 @@ fn travel(model: &mut Model, action: Action) {
         Action::Rename(name) => return model.rename(&name),
         Action::Switch(branch) => return model.switch(branch),
         Action::Branch => return model.branch(),
-        Action::NextNote if model.player().quiz().is_some() => return model.skip_to_verdict(clock),
+        Action::NextNote if model.player().quiz().is_some() => {
+            return model.skip_to_verdict(|| host.clock());
+        }
         _ => model.pause(),
     }
     match action {

@@ -4,31 +4,41 @@ use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 
 use quorumscope_core::experiments::{EXAMPLES, Run, Sample, Sweep};
+use quorumscope_core::view::{Part, Sentence, Urgency};
 
-use crate::browser::frames::clock;
+use super::desk::Desk;
+use super::model::Model;
+use super::pane::Pane;
+use super::snapshot::Snapshot;
+use crate::browser::clock;
+
+/// What the laboratory's header calls a run that was opened from a plot.
+pub(crate) const SCENARIO: &str = "A run of the sweep";
+const ABOUT: &str =
+    "A sweep repeats a script with several values of a setting, and with many seeds.";
 
 /// How long one slice takes, in milliseconds: half a frame.
 const SLICE_MS: f64 = 8.0;
 /// How many events happen between two looks at the clock.
 const EVENTS: u32 = 50;
 
-pub(super) struct Bench {
-    pub(super) script: String,
-    pub(super) words: String,
+pub(crate) struct Bench {
+    pub(crate) script: String,
+    pub(crate) words: String,
     /// The sweep, or why there is none.
-    pub(super) sweep: Result<Sweep, String>,
-    pub(super) samples: Vec<Sample>,
+    pub(crate) sweep: Result<Sweep, String>,
+    pub(crate) samples: Vec<Sample>,
     /// The run after the last sample, once it has begun.
     run: Option<Run>,
-    pub(super) is_running: bool,
+    pub(crate) is_running: bool,
     /// The run that the reader has opened last, and its script.
-    pub(super) opened: Option<(u64, Rc<str>)>,
+    pub(crate) opened: Option<(u64, Rc<str>)>,
     /// Whether a figure shows that run instead of the plot.
-    pub(super) shows_run: bool,
+    pub(crate) shows_run: bool,
 }
 
 impl Bench {
-    pub(super) fn new(script: &str, words: &str) -> Self {
+    pub(crate) fn new(script: &str, words: &str) -> Self {
         let sweep = Sweep::new(script, words).and_then(Sweep::for_page);
         Self {
             script: script.to_owned(),
@@ -43,7 +53,7 @@ impl Bench {
     }
 
     /// Works for one slice.
-    pub(super) fn go_on(&mut self) {
+    pub(crate) fn go_on(&mut self) {
         let (Ok(sweep), deadline) = (&self.sweep, clock() + SLICE_MS) else {
             return;
         };
@@ -59,13 +69,13 @@ impl Bench {
     }
 
     /// Returns the script of a run, and remembers that the reader looks at it.
-    pub(super) fn open(&mut self, run: u64) -> Option<Rc<str>> {
+    pub(crate) fn open(&mut self, run: u64) -> Option<Rc<str>> {
         let script: Rc<str> = self.sweep.as_ref().ok()?.script(run).to_string().into();
         (self.opened, self.shows_run) = (Some((run, script.clone())), true);
         Some(script)
     }
 
-    pub(super) fn csv(&self) -> Option<String> {
+    pub(crate) fn csv(&self) -> Option<String> {
         let sweep = self.sweep.as_ref().ok()?;
         let rows = self.samples.iter().map(|it| sweep.csv_row(it));
         Some(rows.fold(sweep.csv_header(), |csv, row| csv + &row))
@@ -77,6 +87,7 @@ impl Bench {
 #[derive(Default)]
 pub(crate) struct SharedBench {
     bench: OnceCell<Rc<dyn std::any::Any>>,
+    pub(crate) is_shown: bool,
     /// Whether the element is a figure with a sweep.
     is_of_figure: bool,
     /// The script that the element's own run began with.
@@ -88,9 +99,9 @@ pub(crate) struct SharedBench {
 /// What the panel of a sweep needs of its element.
 #[derive(Clone)]
 pub(crate) struct Handle {
-    pub(super) bench: Rc<RefCell<Bench>>,
-    pub(super) is_of_figure: bool,
-    pub(super) source: Option<Rc<str>>,
+    pub(crate) bench: Rc<RefCell<Bench>>,
+    pub(crate) is_of_figure: bool,
+    pub(crate) source: Option<Rc<str>>,
     edition: u32,
 }
 
@@ -115,8 +126,27 @@ impl SharedBench {
         (bench.script.clone(), bench.words.clone())
     }
 
-    /// Follows the element: `words` is its attribute `sweep`, and `source` the script of its run.
-    pub(crate) fn follow(&mut self, words: Option<&str>, source: &str, is_figure: bool) {
+    /// Takes the sweep, where it is shown. `words` are those of the attribute `sweep`.
+    pub(crate) fn take(
+        &mut self,
+        desk: &Desk,
+        words: Option<&str>,
+        model: &Model,
+        snapshot: &mut Snapshot,
+    ) {
+        let parts = desk.face.parts();
+        self.follow(words, model.source(), parts.is_some());
+        self.is_shown = parts.map_or(desk.shown_pane == Some(Pane::Sweep), |_| words.is_some());
+        if self.is_shown && parts.is_none() {
+            // The run behind the plot is out of sight, so the state line explains the plot.
+            snapshot.state = vec![Sentence::of_system(
+                Urgency::Calm,
+                vec![Part::Text(ABOUT.into())],
+            )];
+        }
+    }
+
+    fn follow(&mut self, words: Option<&str>, source: &str, is_figure: bool) {
         self.is_of_figure = is_figure && words.is_some();
         let is_opened_run = self.bench.get().is_some()
             && (self.bench().borrow().opened.as_ref()).is_some_and(|(_, it)| **it == *source);

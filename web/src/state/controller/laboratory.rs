@@ -7,49 +7,98 @@ use quorumscope_core::script::Setting;
 use quorumscope_core::view::form::Form;
 use quorumscope_core::view::{
     Extent, Suggestion, View, complete_suggestions, coordination_with, logs, parameters_of,
-    revisions_with,
+    revisions_with, tried_suggestions,
 };
 
-use super::root::App;
-use super::shell::Shell;
+use super::{Controller, Host, Pictures};
 use crate::fixed::Fixed;
 use crate::input::face::Parts;
 use crate::input::intent::Target;
 use crate::menus::data::{self, VersionsRead};
-use crate::menus::{examples, offers};
+use crate::menus::split::Sides;
+use crate::menus::{cluster, examples, offers};
 use crate::state::action::Tab;
-use crate::state::desk::Menu;
-use crate::state::model::Model;
-use crate::state::pane::Pane;
+use crate::state::desk::{Dialog, Menu};
+use crate::state::model::{Model, Notice};
+use crate::state::pane::{CLIENTS, Pane};
+use crate::state::sharing::Sharing;
 use crate::state::snapshot::Snapshot;
-use crate::state::{headline, store};
+use crate::state::{beside, headline, store, sweep};
 
-impl App {
+impl<P: Pictures> Controller<P> {
     /// Decides which picture is beside the ring.
-    pub(super) fn arrange(&mut self, model: &mut Model, shell: &Shell) {
+    pub(super) fn arrange(&mut self, model: &mut Model, host: &impl Host) {
         self.tabs = Pane::tabs(
             &self.view,
             has_load(model.player().world()),
             Form::of(model.player().world()),
         );
-        self.take_pane(model, shell);
-        let has_sweep = shell.host.has_attribute("sweep");
+        self.read_pane_attribute(model, host);
+        let has_sweep = host.attribute("sweep").is_some();
         let desk = &mut self.desk;
-        let is_new = desk.scenario != Some(super::experiments::SCENARIO);
+        let is_new = desk.scenario != Some(sweep::SCENARIO);
         let chosen = desk.pane.or((has_sweep && is_new).then_some(Pane::Sweep));
         let chosen = chosen
-            .or(self.room.pane)
+            .or(self.pane_attribute.as_deref().and_then(Pane::named))
             .filter(|pane| *pane == Pane::Sweep || self.tabs.contains(pane))
             .or(self.tabs.first().copied());
-        self.room.shows_clients =
+        desk.in_clients_view =
             desk.shows_clients && self.beside.is_none() && offers::has_cards(&self.view);
         desk.shown_pane = match self.beside {
             Some(_) => self
                 .tabs
                 .contains(&Pane::Messages)
                 .then_some(Pane::Messages),
-            None => chosen.filter(|_| !self.room.shows_clients),
+            None => chosen.filter(|_| !desk.in_clients_view),
         };
+    }
+
+    /// A new value of the attribute `pane` replaces the reader's choice, and a wrong one gets a notice.
+    fn read_pane_attribute(&mut self, model: &mut Model, host: &impl Host) {
+        let attribute = host.attribute("pane").filter(|word| !word.is_empty());
+        if attribute == self.pane_attribute {
+            return;
+        }
+        let clients = offers::has_cards(&self.view).then_some(CLIENTS);
+        match &attribute {
+            Some(word) if clients.is_some() && word.trim().eq_ignore_ascii_case(CLIENTS) => {
+                self.desk.shows_clients = true;
+            }
+            Some(word) if Pane::named(word).is_none_or(|pane| !self.tabs.contains(&pane)) => {
+                let tabs = self.tabs.iter().map(|pane| pane.word());
+                let words: Vec<_> = tabs.chain(clients).collect();
+                model.notify(Notice {
+                    title: format!("This system has no pane “{word}”."),
+                    errors: vec![format!("Choose one of these: {}.", words.join(", "))],
+                });
+            }
+            _ => (self.desk.pane, self.desk.shows_clients) = (None, false),
+        }
+        self.pane_attribute = attribute;
+    }
+
+    /// What to try next.
+    pub(super) fn suggest(
+        &mut self,
+        model: &Model,
+        host: &impl Host,
+        taken: &Snapshot,
+    ) -> Vec<Suggestion> {
+        let make = || {
+            let mut acts = tried_suggestions(model.player().world());
+            if let Some(beside) = self.beside.as_ref().filter(|_| model.is_compared()) {
+                acts = complete_suggestions(model.player().world(), None, acts);
+                acts.retain(|act| beside.understands(&act.line));
+                for act in &mut acts {
+                    beside::for_both(act, &self.view);
+                }
+                acts.dedup_by(|one, other| one.line == other.line);
+            }
+            acts
+        };
+        let (is_playing, now) = (model.playback.playing, host.clock());
+        self.suggested.note_commands(model.player().commands_done());
+        (self.suggested).take(&self.view, &taken.state, is_playing, now, make)
     }
 
     /// Adds what only the laboratory's grid draws to a view whose logs begin at `first`.
@@ -85,7 +134,7 @@ impl App {
     }
 
     /// Adds the path that is followed, the service's data and the headline to a snapshot.
-    pub(super) fn complete(&mut self, model: &Model, taken: &mut Snapshot) {
+    pub(super) fn complete_laboratory(&mut self, model: &Model, taken: &mut Snapshot) {
         // A request's path says what the request waits for.
         if taken.has_open_question {
             self.following.clear();
@@ -95,11 +144,8 @@ impl App {
         if self.following.step.is_some() {
             taken.episodes = self.snapshot.episodes.clone();
         }
-        let player = self
-            .beside
-            .as_ref()
-            .filter(|_| self.desk.of_twin)
-            .map_or(model.player(), |beside| beside.player());
+        let twin = self.beside.as_ref().filter(|_| self.desk.of_twin);
+        let player = twin.map_or(model.player(), |twin| twin.player());
         let run = (model.number(), model.current_branch());
         self.following.refresh(player, run, &taken.episodes);
         if model.playback.playing {
@@ -110,17 +156,26 @@ impl App {
                 .endings
                 .conclude(player, (run.0, run.1, self.desk.of_twin), episodes);
         }
-        self.take_acts(model);
-        self.take_for_sharing(model);
-        if self.beside.is_some() {
-            return self.take_both_stores(model);
+        let (world, selected) = (model.player().world(), self.desk.selected_server());
+        taken.sides = Rc::new(Sides::of(world, &self.view, model.follows()));
+        taken.acts = cluster::acts(world, &self.view, selected, model.follows()).into();
+        let is_sharing = self.desk.dialog == Some(Dialog::Share);
+        self.sharing
+            .take_if(|shared| !is_sharing || shared.of != run);
+        if is_sharing && self.sharing.is_none() {
+            let inside = self.inside.shown.view.as_deref();
+            self.sharing = Some(Sharing::new(model, &self.desk, &self.view, inside));
         }
-        self.take_hidden_diagram(model);
-        let room = &mut self.room;
-        room.scene = room
-            .shows_clients
-            .then(|| Fixed::new(room.source.stage(model, &self.view, self.desk.tree_of)));
-        if let Some(scene) = room.scene.as_ref().filter(|_| self.desk.tree_of.is_none()) {
+        if self.beside.is_some() {
+            return;
+        }
+        if !self.desk.shows_time() && self.tabs.contains(&Pane::Messages) {
+            self.diagram.follow_hidden(model, &self.view);
+        }
+        let tree_of = self.desk.tree_of;
+        taken.clients_scene = (self.desk.in_clients_view)
+            .then(|| Fixed::new(self.clients_scene.stage(model, &self.view, tree_of)));
+        if let Some(scene) = taken.clients_scene.as_ref().filter(|_| tree_of.is_none()) {
             taken.state.clone_from(&scene.view.state);
         }
         // A picture that the reader has chosen has a state line of its own.
@@ -176,7 +231,7 @@ impl App {
             cards.as_ref(),
             std::mem::take(&mut taken.suggestions),
         );
-        if self.room.shows_clients {
+        if self.desk.in_clients_view {
             // A request has no client, so this view would show little of it.
             taken
                 .suggestions
@@ -188,7 +243,7 @@ impl App {
                 target: Target::Znode { path, .. },
                 ..
             }) = &self.desk.menu
-                && self.room.shows_clients
+                && self.desk.in_clients_view
             {
                 let rows = data::rows(view, &|client| {
                     data::acts(view, path, client, None, &taken.versions_read)

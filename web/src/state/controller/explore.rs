@@ -4,8 +4,7 @@ use quorumscope_core::history::Player;
 use quorumscope_core::script::Protocol;
 use quorumscope_core::view::Subject;
 
-use super::root::App;
-use super::shell::Shell;
+use super::{Controller, Pictures};
 use crate::input::face::Face;
 use crate::input::intent::Target;
 use crate::menus::examples;
@@ -16,7 +15,7 @@ use crate::state::model::{Model, Notice};
 use crate::state::playback::Speed;
 use crate::state::scenarios::{self, PLAIN};
 
-impl App {
+impl<P: Pictures> Controller<P> {
     pub(super) fn explore(&mut self, model: &mut Model, action: Action) {
         match action {
             Action::Follow(subject, event) => {
@@ -114,7 +113,7 @@ impl App {
     }
 
     /// Starts a new run with an example's scene. The settings stay, unless the example is about another system.
-    pub(super) fn start_example(&mut self, shell: &Shell, model: &mut Model, name: &str) {
+    pub(super) fn start_example(&mut self, model: &mut Model, name: &str) {
         let Some(example) = examples::named(name) else {
             return;
         };
@@ -136,7 +135,7 @@ impl App {
                     (self.desk.pane, self.desk.tab) = (pane, Tab::Story);
                     self.desk.shows_clients = example.shows_clients;
                     self.set_slowdown(model, example.slowdown);
-                    shell.show_address(model, PLAIN);
+                    self.show_address(model, PLAIN);
                 }
             }
             Err(reason) => model.notify(Notice {

@@ -1,0 +1,61 @@
+//! What the controller asks of the browser. `app/effects.rs` carries it out.
+
+use quorumscope_core::ids::ServerId;
+use quorumscope_core::time::Time;
+
+use crate::state::action::Timer;
+use crate::state::desk::Theme;
+use crate::state::library::Stamp;
+use crate::state::scenarios::Scenario;
+
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) enum Effect {
+    /// Send `Input::Frame` before the next painting.
+    Frame,
+    /// Send `Action::Timeout` after so many milliseconds.
+    StartTimer(Timer, f64),
+    /// Send the host page an event with this name and these details.
+    Event(&'static str, Vec<(&'static str, Detail)>),
+    /// Set or remove an attribute that the element's script and styles read.
+    Attribute(&'static str, Option<String>),
+    /// Copy a script to the clipboard.
+    Copy(String),
+    /// Fetch a scenario's script, and send `Action::Load`.
+    Fetch(&'static Scenario),
+    /// Enter or leave the full screen.
+    FullScreen,
+    /// Stop filling the window, and give the focus back to the host page.
+    Leave,
+    /// Move the focus from a server's panel to that server.
+    FocusServer(ServerId),
+    /// Move the focus to the next of the leaders that Request offers.
+    FocusNextLeader,
+    Theme {
+        theme: Theme,
+        is_stored: bool,
+    },
+    /// Name a scenario in the page's address, or none if `file` is empty.
+    Address {
+        file: &'static str,
+        protocol: Option<&'static str>,
+    },
+    /// Have the tab's history name the run.
+    Stamp {
+        stamp: Stamp,
+        has_left_address: bool,
+    },
+    ChooseFile,
+    SaveFile {
+        name: String,
+        text: String,
+    },
+}
+
+/// A value in an event for the host page.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) enum Detail {
+    Time(Time),
+    Count(u32),
+    Flag(bool),
+    Text(String),
+}

@@ -1,0 +1,203 @@
+//! The laboratory's runs as documents: when to store them, and what their controls ask for.
+
+use std::rc::Rc;
+
+use quorumscope_core::script::Protocol;
+
+use super::{Controller, Effect, Host, Pictures};
+use crate::state::action::{Request, Tab, Timer};
+use crate::state::library::{Entry, Stamp, is_same_system};
+use crate::state::model::Model;
+use crate::state::pane::{CLIENTS, Pane};
+use crate::state::scenarios;
+
+/// How long after a change the run is stored, in milliseconds. A large run waits longer, so that storing takes at most a
+/// twentieth of the time.
+const DELAY_MS: f64 = 300.0;
+const DELAY_PER_COST: f64 = 20.0;
+/// How long a slice of a replay keeps the page busy, in milliseconds.
+pub(super) const SLICE_MS: f64 = 40.0;
+
+/// The run, its branch, its number of commands, and the player's revision while it is paused. Playing alone stores nothing:
+/// the place is stored when the reader pauses or leaves.
+type Version = (u32, u32, usize, Option<u64>);
+
+/// What Undo, Redo and the menu "My runs" show.
+#[derive(Clone, PartialEq, Default)]
+pub(crate) struct RunMenu {
+    /// Whether the browser has refused to store a run.
+    pub(crate) is_refused: bool,
+    pub(crate) can_undo: bool,
+    pub(crate) can_redo: bool,
+    /// Whether runs are kept in the browser's storage, or only in memory; none if they are not kept.
+    pub(crate) stores: Option<bool>,
+    pub(crate) recent: Rc<[Entry]>,
+}
+
+#[derive(Default)]
+pub(super) struct Storing {
+    /// The version whose storing is done or planned.
+    version: Version,
+    /// What the tab's history was told last.
+    stamped: Option<(Stamp, bool)>,
+    /// How long the last storing took, in milliseconds.
+    cost: f64,
+}
+
+impl<P: Pictures> Controller<P> {
+    /// Whether the laboratory uses the browser's storage.
+    pub(crate) fn stores(&self) -> bool {
+        self.run_menu.as_ref().and_then(|menu| menu.stores) == Some(true)
+    }
+
+    pub(super) fn handle_request(&mut self, model: &mut Model, request: Request) {
+        let Some(menu) = &mut self.run_menu else {
+            return;
+        };
+        match request {
+            Request::Redo => model.redo(),
+            Request::New => model.new_run(),
+            Request::List => menu.recent = model.recent_runs().into(),
+            Request::Open(id) => model.open_recent(&id),
+            Request::Remove(id) => {
+                if let Some(keeping) = &mut model.keeping {
+                    keeping.library.remove(&id);
+                }
+                let others = menu.recent.iter().filter(|entry| entry.id != id);
+                menu.recent = others.cloned().collect();
+            }
+            Request::StopOpening => model.stop_opening(),
+            Request::ChooseFile => self.effects.push(Effect::ChooseFile),
+            Request::SaveFile => self.effects.push(Effect::SaveFile {
+                name: format!("{}.scope", model.player().header().protocol),
+                text: model.file(),
+            }),
+            Request::EarlierRows => model.show_earlier_rows(),
+            Request::Row(subject, nth) => model.picked_row = Some((subject, nth)),
+        }
+    }
+
+    /// Stores the run. Returns whether the page has to show something new.
+    pub(super) fn store(&mut self, model: &mut Model, host: &impl Host) -> bool {
+        let start = host.clock();
+        let has_news = model.store();
+        self.storing.cost = host.clock() - start;
+        has_news
+    }
+
+    /// Has the page's address name the scenario with this title, or none.
+    pub(super) fn show_address(&mut self, model: &Model, title: &str) {
+        let (scenario, protocol) = (scenarios::titled(title), model.player().header().protocol);
+        let is_chosen = protocol != Protocol::default()
+            && scenario.is_some_and(|scenario| scenario.keeps_protocol);
+        self.effects.push(Effect::Address {
+            file: scenario.map_or("", |scenario| scenario.file),
+            protocol: is_chosen.then(|| protocol.name()),
+        });
+    }
+
+    /// Lets the desk follow a run that was opened, and plans what has to be stored or replayed.
+    pub(super) fn follow_runs(&mut self, model: &mut Model, host: &impl Host) {
+        if model.follows() {
+            self.run_menu = None;
+            return;
+        }
+        self.following.picked_row = model.picked_row;
+        let keeping = model.keeping.as_mut();
+        let fresh = keeping.and_then(|keeping| {
+            std::mem::take(&mut keeping.is_fresh).then_some((
+                keeping.scenario,
+                keeping.is_addressed,
+                keeping.pane.clone(),
+            ))
+        });
+        if let Some((scenario, is_addressed, pane)) = fresh {
+            let addressed_view = (is_addressed && host.attribute("pane").is_some())
+                .then_some(self.desk.shows_clients);
+            self.clear_desk(model, scenario);
+            self.desk.shows_clients = addressed_view.unwrap_or(self.desk.shows_clients);
+            if let Some(word) = pane {
+                self.desk.pane = Pane::stored(&word).or(self.desk.pane);
+                self.desk.shows_clients = word == CLIENTS;
+            }
+            if model.other_branch().is_some() {
+                self.desk.tab = Tab::Compare;
+            }
+            if !is_addressed {
+                self.show_address(model, scenario.unwrap_or_default());
+            }
+        }
+        let menu = self.run_menu.get_or_insert_default();
+        menu.can_undo = model.player().last_undoable().is_some();
+        menu.can_redo = model.player().can_redo();
+        menu.stores = model.keeping.as_ref().map(|own| own.library.stores);
+        let Some(keeping) = &mut model.keeping else {
+            return;
+        };
+        menu.is_refused = keeping.library.is_refused();
+        let pane = self
+            .desk
+            .shows_clients
+            .then_some(CLIENTS)
+            .or(self.desk.pane.map(Pane::word));
+        (keeping.scenario, keeping.pane) = (self.desk.scenario, pane.map(str::to_owned));
+        if model.opening().is_some() {
+            self.storing.stamped = None;
+            self.start_timer(Timer::Replay, 0.0);
+        } else {
+            self.stamp(model);
+            self.plan_store(model);
+        }
+    }
+
+    /// Has the tab's history name the run.
+    fn stamp(&mut self, model: &Model) {
+        let Some(keeping) = model.keeping.as_ref().filter(|own| own.library.stores) else {
+            return;
+        };
+        let stamp = keeping.library.stamp.clone();
+        let has_left_address = !keeping.is_addressed || model.player().is_edited();
+        let stamped = Some((stamp.clone(), has_left_address));
+        if self.storing.stamped != stamped {
+            self.storing.stamped = stamped;
+            self.effects.push(Effect::Stamp {
+                stamp,
+                has_left_address,
+            });
+        }
+    }
+
+    fn plan_store(&mut self, model: &Model) {
+        let player = model.player();
+        let revision = (!model.playback.playing).then(|| player.revision());
+        let commands = player.commands().len();
+        let version = (model.number(), model.current_branch(), commands, revision);
+        if std::mem::replace(&mut self.storing.version, version) != version {
+            self.start_timer(
+                Timer::Store,
+                DELAY_MS.max(DELAY_PER_COST * self.storing.cost),
+            );
+        }
+    }
+
+    /// Goes to another protocol without losing the reader's work. Returns false if there is none to keep or to return to.
+    pub(super) fn cross_with_work(&mut self, model: &mut Model, protocol: Protocol) -> bool {
+        let current = self.view.protocol;
+        if !is_same_system(current, protocol) {
+            return model.return_to_system(protocol);
+        }
+        if current == protocol || !model.has_work() {
+            return false;
+        }
+        (self.desk.selected, self.desk.why) = (None, None);
+        match self.beside.take_if(|_| model.is_compared()) {
+            Some(beside) => {
+                model.compare(false);
+                self.desk.compare(true, false);
+                model.graft(beside.into_twin());
+            }
+            None => model.cross(protocol),
+        }
+        true
+    }
+}
