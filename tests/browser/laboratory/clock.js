@@ -36,23 +36,12 @@
     await drawn();
   };
 
-  // Each headline with the milliseconds for which it was shown. The digits of a countdown make no new headline.
-  window.headlines = [];
-  const record = (ms) => {
-    const text = cluster.shadowRoot.querySelector(".news p")?.textContent.replace(/[\d.]+\sm?s\b/g, "…");
-    if (window.headlines.at(-1)?.[0] === text) window.headlines.at(-1)[1] += ms;
-    else window.headlines.push([text, ms]);
-  };
-
-  // Plays frames of `step` milliseconds until `isDone` or for `limit`. Returns how long that took.
-  window.watch = async (limit, step, isDone) => {
+  // Plays frames of 100 ms until `isDone` or for `limit`. Returns how long that took.
+  window.watch = async (limit, isDone) => {
     let watched = 0;
     isDriving = true;
     await drawn();
-    for (await frame(0); watched < limit && !isDone(); watched += step) {
-      record(step);
-      await frame(step);
-    }
+    for (await frame(0); watched < limit && !isDone(); watched += 100) await frame(100);
     isDriving = false;
     return watched;
   };
