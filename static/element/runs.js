@@ -1,5 +1,5 @@
 // What only the browser can do for the laboratory's runs: the tab's history, the closing page, and files.
-// `web/src/app/runs.rs` decides what is stored, and when.
+// `web/src/state/controller/runs.rs` decides what is stored, and when.
 
 import { decodeText } from "./decode.js";
 import { showScenario } from "./scenario.js";

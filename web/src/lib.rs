@@ -8,9 +8,9 @@
 //! | `browser`, `input` | wrappers around the browser; a reader's and an author's input as data |
 //! | `svg` | the pen, and the measures of text and shapes |
 //! | `menus`, `inspector` | what a reader can do with a thing, and the facts about it |
-//! | `state` | a run, how it is watched, and the actions on it, without a screen |
+//! | `state` | a run, how it is watched, and the controller that acts on both, without a browser |
 //! | `widgets`, `pictures`, [`panels`], `dialogs` | what is drawn |
-//! | [`app`] | the element as a whole: its layout, its keys, and what its host page sees |
+//! | [`app`] | the element as a whole: its layout, its keys, the controller's effects, and what its host page sees |
 //!
 //! Only messages and timers move in every frame, and the rest is memoised. Panels and pictures ask the core for each
 //! judgement, such as `View::leader`, `session_status` and `progress_of`.
