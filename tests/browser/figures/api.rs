@@ -28,20 +28,6 @@ fn advances_that_are_asked_for_at_once_happen_one_after_the_other() {
 }
 
 #[test]
-fn the_same_advance_leads_to_the_same_view() {
-    let page = Page::blank();
-    let [one, other] = [1_000, 10].map(|step| {
-        page.open("laboratory.html?paused&seed=11");
-        page.ready();
-        for _ in 0..1_000 / step {
-            page.advance(step);
-        }
-        page.view()
-    });
-    assert_eq!(one, other);
-}
-
-#[test]
 fn run_does_what_it_says_and_throws_what_is_wrong() {
     let page = Page::still();
     assert_eq!(page.ask("cluster.run('crash   S1')"), "crash S1");
@@ -55,15 +41,6 @@ fn run_does_what_it_says_and_throws_what_is_wrong() {
     assert_eq!(thrown[0], true);
     assert!(thrown[1].as_str().unwrap().contains("S9"), "{thrown}");
     assert_eq!(page.view(), before);
-}
-
-#[test]
-fn run_says_who_was_meant() {
-    let (page, leader) = Page::led();
-    assert_eq!(
-        page.ask("cluster.run('crash leader')"),
-        format!("crash {leader}")
-    );
 }
 
 #[test]
@@ -97,16 +74,6 @@ fn a_change_is_told_after_every_action_and_while_time_runs() {
     page.wait_until("changes.at(-1).time === 50");
     page.ask("cluster.play()");
     page.wait_until("changes.filter(change => change.playing && change.time > 50).length > 2");
-}
-
-#[test]
-fn load_starts_over() {
-    let page = Page::at("laboratory.html?paused");
-    page.advance(100);
-    page.ask("cluster.load('quorumscope 1\\nservers 3\\nseed 9\\n')");
-    page.wait_until("$$('[data-server]').length === 3");
-    let view = page.view();
-    assert_eq!((&view["seed"], &view["time"]), (&9.into(), &0.into()));
 }
 
 #[test]

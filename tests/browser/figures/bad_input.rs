@@ -10,13 +10,7 @@ fn a_link_or_setting_of_no_use_is_named_and_the_default_cluster_runs() {
     let page = Page::blank();
     for (address, named) in [
         ("laboratory.html#run=garbage", "The link cannot be used"),
-        ("laboratory.html#run=", "The link cannot be used"),
         ("laboratory.html?servers=77", "77"),
-        ("laboratory.html?servers=0", "servers=0"),
-        ("laboratory.html?servers=many", "servers=many"),
-        ("laboratory.html?protocol=nonsense", "protocol=nonsense"),
-        ("laboratory.html?seed=-1", "seed=-1"),
-        ("laboratory.html?latency=fast", "latency=fast"),
         ("laboratory.html?speed=fast", "speed=fast"),
         ("laboratory.html?sevrers=3", "sevrers"),
         ("laboratory.html?src=missing.scope", "missing.scope"),
@@ -62,18 +56,6 @@ fn a_script_that_cannot_be_read_is_refused_with_its_places_and_nothing_changes()
     );
     let error = error.as_str().unwrap();
     assert!(error.contains('4') && error.contains('5'), "{error}");
-    assert_eq!(page.view(), before);
-}
-
-#[test]
-fn a_link_of_an_unknown_version_says_so() {
-    let page = Page::still();
-    let before = page.view();
-    let error = page.execute(
-        "try { $('quorum-scope').load('quorumscope 99\\n'); return ''; } catch (error) { return error.message; }",
-        &[],
-    );
-    assert!(error.as_str().unwrap().contains("99"), "{error}");
     assert_eq!(page.view(), before);
 }
 

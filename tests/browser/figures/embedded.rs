@@ -74,62 +74,6 @@ fn a_figure_stands_at_its_start_until_it_is_played_and_returns_there() {
     assert_eq!(page.ask(ROLES)[0], "leader");
 }
 
-#[test]
-fn a_figure_says_what_is_violated_where_it_halts() {
-    let page = Course::with(
-        r#"<quorum-scope show="ring" start="until S2 crashed">
-<script type="text/plain">
-servers 3
-seed 5
-off persist_vote
-cut S1 S3
-until S1 leader
-cut S1 S2
-crash S2
-wait 20ms
-restart S2
-</script>
-</quorum-scope>"#,
-    );
-    assert_eq!(page.ask("$('quorum-scope >>> .violated')"), Value::Null);
-    page.ask("figure.advance(1000)");
-    page.see("quorum-scope >>> .violated");
-    let said = page.text(".violated");
-    assert!(said.contains("S2 voted for S1 and for S3"), "{said}");
-}
-
-#[test]
-fn the_tree_of_a_figure_stays_when_a_server_crashes() {
-    let page = Course::with(
-        r#"<quorum-scope show="ring tree" start="until client A answered ok">
-<script type="text/plain">
-servers 3
-seed 5
-until S1 committed 1 and caught up
-client A open S2
-until client A idle
-client A create /app
-</script>
-</quorum-scope>"#,
-    );
-    page.see("quorum-scope >>> [data-znode='/app']");
-    page.ask("figure.run('crash S1')");
-    page.ask("figure.advance(1000)");
-    page.until("figure.view().servers[0].up === false && figure.time > 1000");
-    page.see("quorum-scope >>> [data-znode='/app']");
-}
-
-#[test]
-fn a_time_is_a_start_and_one_that_never_comes_is_named() {
-    let page = Course::with(r#"<quorum-scope start="120ms"></quorum-scope>"#);
-    assert_eq!(page.ask("figure.time"), 120.0);
-    let page = Course::with(r#"<quorum-scope start="until S2 committed 900"></quorum-scope>"#);
-    assert!(page.text(".notice").contains("S2 committed 900"));
-    assert_eq!(page.ask("figure.time"), 0.0);
-    let page = Course::with(r#"<quorum-scope start="leader"></quorum-scope>"#);
-    assert!(page.text(".notice").contains("until leader"));
-}
-
 const LINKS: &str = r##"
     <p>First <a id="early" data-quorum="crash S2">crash S2</a>.</p>
     <quorum-scope id="one" start="until leader" seed="5" show="ring"></quorum-scope>
@@ -224,41 +168,6 @@ fn a_click_on_a_message_of_a_figure_cuts_its_link() {
     page.click("quorum-scope >>> [data-message][data-to=S2]");
     page.see("quorum-scope >>> [data-link='S1-S2'][data-cut=both]");
     assert_eq!(page.eval("$$('quorum-scope >>> [role=menu]').length"), 0);
-}
-
-#[test]
-fn beside_a_tree_the_state_line_begins_with_the_clients() {
-    let figure = r#"<quorum-scope seed="5" start="until client A holds /lock" show="SHOWN"><script type="text/plain">
-until leader
-client A
-until client A connected
-client A recipe lock /lock
-</script></quorum-scope>"#;
-    for (shown, first) in [
-        ("state ring", "S1 leads"),
-        ("state ring tree", "A holds the lock"),
-    ] {
-        let page = Course::with(&figure.replace("SHOWN", shown));
-        let line = page.text("quorum-scope >>> .state");
-        assert!(line.starts_with(first), "{line}");
-    }
-}
-
-#[test]
-fn the_bars_of_two_holders_are_called_beliefs() {
-    let page = Course::with(
-        r#"<quorum-scope seed="5" start="until client B holds /lock" show="spans" height="400"><script type="text/plain">
-until leader
-client A recipe lock /lock
-until client A holds /lock
-client B recipe lock /lock
-pause A
-</script></quorum-scope>"#,
-    );
-    page.see("quorum-scope >>> .form .fo-inverse");
-    let picture = page.text("quorum-scope >>> .form");
-    assert_eq!(picture.matches("holds the lock").count(), 2, "{picture}");
-    assert!(picture.contains("its client believes"), "{picture}");
 }
 
 #[test]

@@ -2,7 +2,6 @@
 
 mod api;
 mod bad_input;
-mod coordination;
 mod direction;
 pub(crate) mod embedded;
 mod experiments;

@@ -1,4 +1,4 @@
-//! The pictures of histories and disks answer a student's questions about stale reads and crashes.
+//! The picture of a history answers a student's question about a stale read.
 
 use crate::page::Page;
 
@@ -37,36 +37,4 @@ fn the_history_says_that_a_read_was_stale_and_why_that_is_allowed() {
         page.advance(1_000);
         page.wait_until("$('.pi-note').textContent.includes('It is not stale')");
     }
-}
-
-#[test]
-fn the_disks_say_what_a_server_loses_and_a_crash_takes_just_that() {
-    let page = laboratory("raft", "Disks");
-    page.run("client A open leader");
-    page.advance(200);
-    page.run("disk S2 full");
-    page.run("client A create /order");
-    page.advance(30);
-    page.see("[data-machine=S2] .pi-unsaved");
-    let loss = page.text("[data-machine=S2] .pi-loss");
-    let expected = "If S2 crashes now, it loses entry 3.";
-    assert!(loss.starts_with(expected), "{loss}");
-
-    page.click("[data-target=S2]");
-    page.next_frame();
-    page.click("[role=menu] [data-command='crash S2']");
-    page.see("[data-machine=S2] .pi-memory .pi-empty");
-    let row = page.text("[data-machine=S2]");
-    assert!(row.contains("no-op") && !row.contains("/order"), "{row}");
-}
-
-#[test]
-fn a_small_system_has_disks_and_no_znodes() {
-    let page = Page::at("laboratory.html?paused&protocol=2pc");
-    page.push("Disks");
-    page.run("disk S2 80ms");
-    page.run("request S1 commit");
-    page.advance(40);
-    page.wait_until("$('[data-machine=S2] .pi-loss').textContent.includes('prepared T1')");
-    assert_eq!(page.text(".lower .tabs"), "LogMessagesDisksSequence");
 }

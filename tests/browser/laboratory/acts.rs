@@ -8,30 +8,6 @@ use crate::page::{Page, server};
 const OFFERED: &str = "$$('[data-try]:not([aria-disabled])').map(button => button.dataset.try)";
 
 #[test]
-fn two_presses_grow_a_running_cluster_from_three_voters_to_five() {
-    for protocol in ["raft", "zab", "etcd", "chubby"] {
-        let page = Page::at(&format!(
-            "laboratory.html?paused&servers=3&protocol={protocol}"
-        ));
-        page.advance(1_000);
-        for new in ["S4", "S5"] {
-            page.click(".add-menu > summary");
-            page.click("[data-act=add-server]:not([aria-disabled])");
-            page.see(&format!("[data-server={new}]"));
-            page.ask("cluster.pause()");
-            // Multi-Paxos takes a second change while the first is under way.
-            page.advance(if protocol == "chubby" { 0 } else { 1_000 });
-        }
-        page.advance(1_000);
-        page.wait_until("$$('[data-server][data-part=voter]').length === 5");
-        assert!(
-            page.ask("cluster.script").to_string().contains("servers 3"),
-            "{protocol}"
-        );
-    }
-}
-
-#[test]
 fn the_acts_keep_their_places_and_say_why_they_cannot_be_done() {
     const PLACES: &str = "$$(':is(.cluster-acts, .requests) > [data-act]').map(button => button.getBoundingClientRect().toJSON())";
     let (page, leader) = Page::led();
@@ -91,26 +67,6 @@ fn try_begins_with_a_request_and_moves_on_under_the_pointer_that_has_clicked() {
 }
 
 #[test]
-fn no_suggestion_lets_a_candidate_stand_or_restarts_a_running_server() {
-    let page = Page::still();
-    page.run("crash S2");
-    page.see("[data-try='restart S2']");
-    page.run("timeout S1");
-    page.run("timeout S5");
-    page.advance(1);
-    page.see("[data-server=S5][data-role=candidate]");
-    page.run("restart all");
-    page.next_frame();
-    let offered = page.eval(OFFERED).to_string();
-    assert!(
-        offered.contains("crash")
-            && !offered.contains("timeout S5")
-            && !offered.contains("restart"),
-        "{offered}"
-    );
-}
-
-#[test]
 fn small_systems_always_have_suggestions_and_all_are_in_sight() {
     const CUT: &str = "$$('[data-try]').filter(button => button.getBoundingClientRect().bottom > $('.tries').getBoundingClientRect().bottom
         || button.scrollWidth > button.clientWidth + 1).length";
@@ -125,20 +81,6 @@ fn small_systems_always_have_suggestions_and_all_are_in_sight() {
         page.wait_until(&format!("{OFFERED}.length >= 2"));
         assert_eq!(page.eval(CUT), json!(0), "{protocol}");
     }
-}
-
-#[test]
-fn heal_all_ends_the_dropping_of_messages_and_its_suggestion() {
-    let page = Page::at("laboratory.html?paused&seed=1");
-    for line in
-        "wait 1s; client A; wait 300ms; drop all AppendEntries; client A create /a; wait 60ms"
-            .split("; ")
-    {
-        page.run(line);
-    }
-    page.see("[data-try='drop none']");
-    page.click("[data-act=heal]:not([aria-disabled])");
-    page.wait_until(&format!("!{OFFERED}.includes('drop none')"));
 }
 
 #[test]
@@ -168,50 +110,6 @@ fn split_offers_the_usual_partitions_and_sides_of_ones_own() {
     }
     page.click(".split-menu fieldset + button");
     has_line("partition S3 S5 B | S1 S2 S4 A");
-}
-
-#[test]
-fn an_added_server_has_one_undo_and_removes_nobody_from_a_larger_cluster() {
-    let (page, _) = Page::led();
-    page.advance(300);
-    page.pick("add-menu", "A server");
-    page.ask("cluster.pause()");
-    page.advance(1_000);
-    for servers in [9, 5] {
-        page.choose("[data-picker=servers]", &servers.to_string());
-        page.wait_until(&format!("$$('.ring [data-server]').length === {servers}"));
-        assert_eq!(
-            page.ask("cluster.view().servers.at(-1).configuration.voters.length"),
-            servers
-        );
-    }
-    page.click(".undo-last");
-    page.wait_until("$$('.ring [data-server]').length === 4 && !$('[data-undo]')");
-}
-
-#[test]
-fn a_write_in_the_minority_is_told_in_full_and_marked_when_it_is_overwritten() {
-    let page = Page::at("laboratory.html?paused&seed=5");
-    for line in [
-        "wait 500ms",
-        "client A open leader",
-        "wait 200ms",
-        "partition leader-in-minority",
-        "client A create /a lost",
-        "wait 500ms",
-    ] {
-        page.run(line);
-    }
-    page.reads(".log-caption", "create /a with \"lost\" for A, of term 1");
-    page.run("heal all");
-    page.advance(200);
-    page.wait_until("$$('.log .deleted').map(mark => mark.closest('[data-log]').dataset.log).join() === 'S1,S2'");
-    // The marks also go while the logs stand still.
-    for _ in 0..2 {
-        page.advance(350);
-        page.next_frame();
-    }
-    page.wait_until("!$('.deleted')");
 }
 
 #[test]

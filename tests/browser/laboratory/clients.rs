@@ -1,4 +1,4 @@
-//! The clients' view: its demonstrations, its terminals, and the ways in which it is passed on.
+//! The clients' view: its tour, its terminals, and the ways in which it is passed on.
 
 use serde_json::json;
 
@@ -79,40 +79,6 @@ fn in_sight(page: &Page, selector: &str) -> serde_json::Value {
             return box.top >= room.top && box.bottom <= room.bottom + 1 && part.contains(hit);
         }}).length"
     ))
-}
-
-#[test]
-fn each_demonstration_of_zookeeper_ends_on_its_picture() {
-    let page = Page::blank();
-    for protocol in ["zab", "raft"] {
-        open(&page, &format!("protocol={protocol}"));
-        for demonstration in ZOOKEEPER {
-            demonstrate(&page, demonstration, 700);
-            assert_eq!(page.view()["protocol"], protocol);
-        }
-    }
-}
-
-#[test]
-fn chubby_and_etcd_have_the_same_view() {
-    let page = Page::blank();
-    open(&page, "protocol=chubby");
-    let dropped = &[(B, "was told to drop /config"), (".co-told", "invalidate")];
-    demonstrate(&page, ("A write invalidates the caches", 1, dropped), 700);
-    let delayed = &[(B, "lock-delay")];
-    demonstrate(
-        &page,
-        ("A lock-delay holds back the next client", 1, delayed),
-        950,
-    );
-    wait(&page, 1_500);
-    page.reads(B, "holds the lock");
-    open(&page, "protocol=etcd");
-    demonstrate(
-        &page,
-        ("A lease runs out", 1, &[(".co-deleted", "host")]),
-        3_000,
-    );
 }
 
 #[test]

@@ -95,14 +95,6 @@ fn what_led_to_now_can_be_asked_for_by_keyboard() {
 }
 
 #[test]
-fn a_figure_can_be_a_diagram_alone() {
-    let page = Page::blank();
-    page.open("embed.html?show=time&seed=1&paused");
-    page.see("quorum-scope[data-ready] >>> .time [data-lane=S1]");
-    assert_eq!(page.eval("$('.ring')"), json!(null));
-}
-
-#[test]
 fn what_is_written_above_the_lanes_never_overlaps() {
     let page = with_diagram();
     page.see(".time .timer-name");

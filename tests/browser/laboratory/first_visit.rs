@@ -51,97 +51,6 @@ fn space_presses_a_control_that_was_reached_by_keyboard() {
 }
 
 #[test]
-fn time_goes_on_after_an_act_in_the_inspector() {
-    let (page, leader) = Page::led();
-    page.press("Space");
-    page.wait_until("$('quorum-scope').playing");
-    page.look_inside(&leader);
-    page.wait_until("!$('quorum-scope').playing");
-    page.click(&format!(".inspector [data-command='crash {leader}']"));
-    page.wait_until("$('quorum-scope').playing");
-}
-
-#[test]
-fn the_znodes_are_the_leaders_until_the_reader_chooses_a_server() {
-    let (page, leader) = with_client();
-    let other = if leader == "S1" { "S2" } else { "S1" };
-    page.click(&format!("[data-server={other}]"));
-    page.see(&format!(".tree[aria-label='Znodes of {leader}']"));
-    page.choose("select[aria-label=Server]", other);
-    page.see(&format!(".tree[aria-label='Znodes of {other}']"));
-}
-
-#[test]
-fn an_empty_tree_offers_an_example_that_one_click_makes() {
-    let (page, _) = Page::led();
-    page.pick("examples", "An ephemeral znode expires");
-    page.click("[data-view=servers]");
-    page.wait_until("$('quorum-scope').playing");
-    page.advance(500);
-    page.see("[data-znode='/alive'] .owner .badge");
-    page.see("[data-znode='/alive'] [data-watcher=B]");
-    page.wait_until("$('.notice') === null");
-}
-
-#[test]
-fn a_message_says_each_thing_once() {
-    let (page, _) = Page::led();
-    page.wait_until("$('[data-message]') !== null");
-    page.execute("$('[data-message]').focus()", &[]);
-    page.press("Enter");
-    page.see(".inspector .facts dt");
-    let names = page.eval("$$('.inspector .facts dt').map(name => name.textContent)");
-    let names: Vec<&str> = names
-        .as_array()
-        .unwrap()
-        .iter()
-        .filter_map(Value::as_str)
-        .collect();
-    for (place, name) in names.iter().enumerate() {
-        assert!(
-            !names[..place].contains(name),
-            "{name} is there twice: {names:?}"
-        );
-    }
-    assert!(names.contains(&"arrives in"), "{names:?}");
-}
-
-/// The words with a tip in the first element of a selector that contains a text.
-fn tips_in(page: &Page, selector: &str, text: &str) -> Value {
-    let element = format!("$$({selector:?}).find(one => one.textContent.includes({text:?}))");
-    page.wait_until(&format!("{element} !== undefined"));
-    page.eval(&format!(
-        "[...{element}.querySelectorAll('dfn')].map(word => word.textContent)"
-    ))
-}
-
-#[test]
-fn a_lesson_explains_only_the_words_that_have_one_sense() {
-    let page = Page::still();
-    let script = "servers 3\npause \"Watch the znode in the next version.\"";
-    page.ask(&format!("cluster.load({})", json!(script)));
-    page.advance(10);
-    assert_eq!(tips_in(&page, ".lesson p", "Watch"), json!(["znode"]));
-}
-
-#[test]
-fn an_election_among_clients_is_not_explained_as_one_among_servers() {
-    let (page, _) = with_client();
-    page.run("client A recipe election /jobs");
-    page.advance(500);
-    assert_eq!(tips_in(&page, ".told b", "A to take part"), json!([]));
-    assert_eq!(tips_in(&page, ".told b", "A leads at /jobs"), json!([]));
-    assert_eq!(tips_in(&page, ".told b", "becomes leader")[0], "leader");
-    assert_eq!(tips_in(&page, ".state p", "A leads at /jobs"), json!([]));
-    assert_eq!(tips_in(&page, ".state p", "leads, and")[0], "leads");
-    let rule = tips_in(&page, ".lamps li", "holds a lock, or leads");
-    assert_eq!(rule, json!(["lock", "session"]));
-    page.show("Clients");
-    page.click(".one-client h2 button");
-    assert_eq!(tips_in(&page, ".facts dt", "election"), json!(["recipe"]));
-}
-
-#[test]
 fn a_word_of_the_field_explains_itself_to_mouse_and_keyboard() {
     let (page, _) = Page::led();
     page.advance(200);
@@ -254,24 +163,6 @@ fn what_belongs_to_a_client_has_its_letter_and_its_colour() {
 }
 
 #[test]
-fn the_speed_is_said_in_words() {
-    let page = Page::still();
-    assert_eq!(page.text(".speed summary"), "100× slower");
-}
-
-#[test]
-fn the_help_says_first_what_one_can_do_and_folds_the_keys() {
-    let page = Page::still();
-    page.press("?");
-    page.see("dialog[open]");
-    let hands = page.text("dialog .columns section");
-    assert!(hands.contains("Draw a line round some servers"), "{hands}");
-    assert_eq!(page.eval("$$('dialog details[open]').length"), 0);
-    page.unfold("Keys");
-    page.see("dialog details[open] dt");
-}
-
-#[test]
 fn what_is_wanted_less_often_is_one_step_away() {
     let page = Page::still();
     page.context_click("[data-server=S2]");
@@ -288,69 +179,6 @@ fn what_is_wanted_less_often_is_one_step_away() {
     page.unfold("Its disk and log");
     page.click(".inspector [data-command='disk S2 full']");
     page.wait_until("$('quorum-scope').view().servers[1].disk.full");
-}
-
-#[test]
-fn both_protocols_have_a_state_line_and_ideas_for_what_to_try() {
-    // This seed elects a leader in term 1, so Try suggests its crash before its isolation.
-    let page = Page::at("laboratory.html?paused&seed=5");
-    page.advance(1_000);
-    page.compare_protocols();
-    for half in ["raft", "zab"] {
-        page.wait_until(&format!(
-            "$('[data-half={half}] .state p')?.textContent.includes(' leads')"
-        ));
-    }
-    page.click("[data-try='crash leader']");
-    for half in ["raft", "zab"] {
-        page.wait_until(&format!(
-            "$$('[data-half={half}] [data-up=false]').length === 1"
-        ));
-    }
-    // The figures of both stand in one place.
-    assert_eq!(
-        page.eval("$$('.qs table:not(.stories), .qs .figures').length"),
-        json!(1)
-    );
-}
-
-#[test]
-fn a_cluster_to_which_nothing_is_done_is_called_healthy() {
-    let page = Page::at("laboratory.html");
-    page.click(".scenario button");
-    page.reads("dialog [aria-current=true]", "A healthy cluster");
-}
-
-#[test]
-fn the_help_draws_and_explains_every_mark_of_the_ring() {
-    let page = Page::still();
-    page.press("?");
-    page.unfold("All marks of the ring");
-    page.see(".signs .crown");
-    let bare =
-        "$$('.signs > div').filter(row => !row.querySelector('svg :is(path, circle, line, rect)')
-        || !row.querySelector('dd').textContent.endsWith('.')).length";
-    assert_eq!(page.eval(bare), json!(0));
-}
-
-#[test]
-fn a_menu_says_what_its_thing_is_now() {
-    let (page, leader) = with_client();
-    page.run("client A recipe lock /lock");
-    page.advance(300);
-    page.context_click(&format!("[data-server={leader}]"));
-    page.see("[role=menu] .heading p");
-    let says = page.text("[role=menu] .heading p");
-    assert!(says.starts_with(&format!("{leader} leads")), "{says}");
-    page.press("Escape");
-    page.context_click("[data-client=A]");
-    page.see("[role=menu] [data-command='client A kill']");
-    let says = page.text("[role=menu] .heading p");
-    assert!(says.contains("lock /lock: holds the lock"), "{says}");
-    // What is wanted less often is folded by what one wants.
-    assert_eq!(page.eval("$$('[role=menu] .fold').length"), json!(3));
-    page.push("Take a lock or wait for others");
-    page.see("[role=menu] [data-command^='client A recipe election']");
 }
 
 #[test]

@@ -11,21 +11,6 @@ fn height(page: &Page) -> f64 {
 }
 
 #[test]
-fn every_entry_is_named_by_the_words_that_are_drawn_on_it() {
-    let (page, leader) = Page::led();
-    page.run(&format!("client A open {leader}"));
-    page.run("client A create /configuration \"a long value\"");
-    page.advance(300);
-    page.see("[data-entry='S1:3']");
-    let unnamed = page.eval(
-        "[...$$('.log [role=gridcell]')]
-            .map(cell => [cell.textContent.replace(/…$/, ''), cell.getAttribute('aria-label')])
-            .filter(([drawn, name]) => !name.includes(drawn))",
-    );
-    assert_eq!(unnamed, json!([]));
-}
-
-#[test]
 fn the_log_keeps_its_height_when_entries_come() {
     let page = Page::still();
     let empty = height(&page);
@@ -57,27 +42,6 @@ fn what_the_leader_knows_appears_for_the_server_that_is_pointed_at() {
     let hint = page.text(".log-room .pointer-note");
     assert!(hint.contains("matchIndex"), "{hint}");
     page.reads(".log-caption", "▲ nextIndex");
-}
-
-#[test]
-fn a_committed_write_that_failed_is_struck_out() {
-    let (page, leader) = Page::led();
-    page.run(&format!("client A open {leader}"));
-    for line in [
-        "client A create /a",
-        "client A create /a",
-        "client A create /b",
-    ] {
-        page.run(line);
-    }
-    page.advance(400);
-    page.see("[data-entry='S1:4'] [data-refused=NODEEXISTS]");
-    assert_eq!(page.eval("$$('[data-refused]').length"), 5);
-    for _ in 0..6 {
-        page.run("request leader");
-    }
-    page.reads(".log .indices g:has([data-refused=NODEEXISTS])", "4");
-    assert_eq!(page.eval("$$('[data-refused]').length"), 1);
 }
 
 fn after(address: &str, script: &str) -> Page {
@@ -139,19 +103,4 @@ fn the_first_difference_and_the_end_stay_in_sight() {
             "!$('.behind') && !$('[data-entry=\"S3:{place}\"]')"
         ));
     }
-}
-
-#[test]
-fn the_headline_tells_a_win_and_a_commit_when_they_happen() {
-    let page = after("", "until leader");
-    page.reads(".news p", "S1 becomes leader");
-    for line in [
-        "wait 200ms",
-        "client A open S3",
-        "client A create /app",
-        "until S1 committed 3",
-    ] {
-        page.run(line);
-    }
-    page.reads(".news p", "S1 commits entry 3");
 }

@@ -1,7 +1,7 @@
 //! The laboratory, by clicks and keys.
 
 mod acts;
-mod chord;
+mod clicks;
 mod clients;
 mod clipboard;
 mod compare;
@@ -18,11 +18,9 @@ mod handles;
 mod inside;
 mod keys;
 mod leases;
-mod lesson;
 mod live;
 mod log;
 mod long_story;
-mod multi_paxos;
 mod outline;
 mod quiz;
 mod raft;
@@ -38,7 +36,6 @@ mod sessions;
 mod settings;
 mod share;
 mod sheets;
-mod small_systems;
 mod stage;
 mod time;
 mod zab;

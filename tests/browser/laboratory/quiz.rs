@@ -193,28 +193,6 @@ fn a_question_tells_its_set_up_in_words_and_leaves_the_logs_their_size() {
 }
 
 #[test]
-fn a_question_survives_another_protocol_another_system_and_a_new_run() {
-    let page = four_answers();
-    page.resize(1366, 650);
-    let is_asked = || page.reads(".quiz .verdict", "Choose one of the 4 answers.");
-    page.push("Zab");
-    page.reads(".quiz .verdict", "You have changed the run.");
-    page.push("Back to the question");
-    is_asked();
-    for is_other_system in [true, false] {
-        if is_other_system {
-            page.choose(".systems select", "chord");
-        } else {
-            page.pick("runs-menu", "Start a new run");
-        }
-        page.wait_until("!$('.quiz')");
-        page.click(".runs-menu > summary");
-        page.click("[data-recent]");
-        is_asked();
-    }
-}
-
-#[test]
 fn the_form_keeps_its_instant_while_the_run_goes_on() {
     let page = Page::still();
     ask(&page);

@@ -3,7 +3,7 @@
 use quorumscope_tests::browser::{Scheme, Screen};
 use serde_json::json;
 
-use crate::page::{Page, server, znode};
+use crate::page::{Page, server};
 
 /// Left, top, width and height of a part.
 #[track_caller]
@@ -166,20 +166,6 @@ fn a_znode_stays_under_the_pointer() {
 }
 
 #[test]
-fn two_changes_at_once_write_different_values() {
-    let page = laptop("", "wait 500ms; client A create /app; client B; wait 300ms");
-    page.click("[data-znode='/app']");
-    for client in ["A", "B"] {
-        page.click(&format!("[data-as={client}]"));
-        page.click(&page.named(".node-acts button", "Change"));
-    }
-    page.advance(300);
-    page.reads(".feed", "value 1 from A");
-    page.reads(".feed", "value 1 from B");
-    assert_eq!(znode(&page.view(), "/app").unwrap()["version"], 2);
-}
-
-#[test]
 fn a_comparison_shows_the_data_of_both_runs_and_marks_what_differs() {
     let page = laptop(
         "",
@@ -208,12 +194,6 @@ fn a_host_chooses_the_lower_pane_and_finds_the_lanes_under_any() {
     page.wait_until("$$('.time').length === 1 && $('.lower .time')?.checkVisibility()");
     page.ask("cluster.pane = 'mesages'");
     page.reads(".notice", "log, messages, history, disks");
-}
-
-#[test]
-fn an_unknown_protocol_in_the_address_gets_a_notice() {
-    let page = Page::at("laboratory.html?paused&protocol=paxos");
-    page.reads(".notice", "protocol=paxos cannot be used");
 }
 
 #[test]
@@ -286,18 +266,5 @@ fn a_control_that_scrolls_into_view_clears_the_dock() {
         page.see(".thumb-acts");
         assert_clear(".room-panels > .tabs");
         page.click(".thumb-acts .square");
-    }
-}
-
-#[test]
-fn the_data_pane_lists_more_keys_and_files_than_a_picture_holds() {
-    for (protocol, write) in [("etcd", "put "), ("chubby", "write /")] {
-        let page = Page::at(&format!("laboratory.html?paused&protocol={protocol}"));
-        page.run("wait 1s");
-        for number in 10..26 {
-            page.run(&format!("client A {write}item{number} v"));
-            page.run("until client A idle");
-        }
-        page.wait_until("new Set($('.room-data').textContent.match(/item\\d\\d/g)).size === 16");
     }
 }

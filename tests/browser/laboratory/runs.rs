@@ -372,19 +372,3 @@ fn the_theme_the_dividers_and_the_pane_survive_a_reload() {
     reload(&page);
     page.wait_until(is_set);
 }
-
-#[test]
-fn a_new_run_keeps_the_readers_settings_and_picture() {
-    let page = Page::at("laboratory.html?paused&servers=3&storage=7ms");
-    page.push("Messages");
-    page.push("Zab");
-    page.run("crash S2");
-    page.see("[data-server=S2][data-up=false]");
-    page.pick("runs-menu", "Start a new run");
-    page.see("[data-server=S2][data-up=true]");
-    page.see(".qs[data-pane=messages]");
-    let script = page.ask("cluster.script").to_string();
-    for line in ["protocol zab", "servers 3", "set storage 7ms"] {
-        assert!(script.contains(line), "{script}");
-    }
-}

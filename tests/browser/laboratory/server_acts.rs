@@ -39,31 +39,6 @@ fn the_bar_is_inside_the_stage_and_covers_none_of_its_servers_links() {
 }
 
 #[test]
-fn the_story_stays_until_the_reader_looks_inside() {
-    let page = Page::at("laboratory.html?paused&seed=5");
-    page.advance(600);
-    page.click("[data-server=S1]");
-    page.click("[data-near='request S1']");
-    page.advance(200);
-    page.reads(".happened", "x = 1");
-    page.click("[data-server=S3]");
-    page.click("[data-near='timeout S3']");
-    page.advance(1);
-    page.see("[data-server=S3][data-role=candidate]");
-    assert_eq!(page.eval("$$('.inspector, .thumb-acts').length"), 0);
-
-    page.click("[data-act=inside]");
-    page.see(".inside-server[data-target=S3]");
-    page.click("[data-server=S1]");
-    page.see(".inside-server[data-target=S1]");
-    page.press("Escape");
-    page.see(".happened");
-    page.context_click("[data-server=S2]");
-    page.push("Inspect");
-    page.see(".inside-server[data-target=S2]");
-}
-
-#[test]
 fn escape_returns_the_focus_from_the_bar_to_its_server() {
     for (query, half) in [("", ""), ("&compare", "[data-half=zab]")] {
         let page = Page::at(&format!("laboratory.html?paused&seed=5{query}"));
@@ -77,15 +52,4 @@ fn escape_returns_the_focus_from_the_bar_to_its_server() {
             "!$('.near-acts') && $('{half} [data-server=S2]:focus')"
         ));
     }
-}
-
-#[test]
-fn a_program_finds_every_command_of_a_server_that_it_has_clicked() {
-    let (page, _) = Page::led();
-    page.click("[data-server=S2]");
-    page.see("[data-command='disk S2 full']");
-    page.eval("$('[data-command=\"pause S2\"]').click()");
-    page.see("[data-server=S2][data-paused=true]");
-    page.click("[data-command='crash S2']");
-    page.see("[data-server=S2][data-up=false]");
 }

@@ -18,19 +18,6 @@ fn the_address_holds_the_settings_of_the_cluster() {
 }
 
 #[test]
-fn every_number_of_servers_from_one_to_nine_elects_a_leader() {
-    let page = Page::blank();
-    for servers in crate::sample::every(4, 1..=9) {
-        page.open(&format!("laboratory.html?servers={servers}&paused"));
-        page.wait_until(&format!(
-            "$$('quorum-scope[data-ready] >>> [data-server]').length === {servers}"
-        ));
-        let leader = page.elect();
-        page.see(&format!("[data-server={leader}][data-role=leader]"));
-    }
-}
-
-#[test]
 fn every_server_is_reached_by_keyboard_and_has_a_name() {
     let page = Page::at("laboratory.html?servers=9&paused");
     for _ in 0..40 {

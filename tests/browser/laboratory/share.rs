@@ -24,21 +24,6 @@ fn a_shared_link_opens_the_same_state_in_a_second_page() {
 }
 
 #[test]
-fn a_link_that_is_made_in_the_past_opens_there() {
-    let (page, _) = Page::led();
-    page.advance(400);
-    page.ask("cluster.seek(cluster.time - 300)");
-    let link = copied_link(&page);
-    let seen = page.view();
-    let friend = page.friend();
-    friend.open(&link);
-    friend.see("quorum-scope[data-ready] >>> [data-server]");
-    assert_same(&view(&friend), &seen);
-    // What came then is still there.
-    friend.see(".live[aria-pressed=false]");
-}
-
-#[test]
 fn a_link_opened_in_a_running_page_takes_its_place() {
     let (page, leader) = Page::led();
     eventful(&page, &leader);
@@ -50,35 +35,6 @@ fn a_link_opened_in_a_running_page_takes_its_place() {
     page.execute("location.hash = new URL(arguments[0]).hash", &[json!(link)]);
     page.wait_until("$$('[data-server]').length === 5");
     assert_same(&page.view(), &seen);
-}
-
-#[test]
-fn the_script_of_a_run_loads_into_the_same_run() {
-    let (page, leader) = Page::led();
-    eventful(&page, &leader);
-    let seen = page.view();
-    page.ask("cluster.load(cluster.script)");
-    page.ask("cluster.pause()");
-    let end = seen["time"].as_f64().unwrap();
-    page.ask(&format!("await cluster.advance({end} - cluster.time)"));
-    assert_same(&page.view(), &seen);
-}
-
-#[test]
-fn a_shared_branch_is_the_one_that_is_shown() {
-    let (page, leader) = Page::led();
-    page.advance(500);
-    page.click(".tape[role=slider]");
-    page.see(".live[aria-pressed=false]");
-    page.type_line(&format!("crash {leader}"));
-    page.advance(200);
-    let link = copied_link(&page);
-    let seen = page.view();
-
-    let friend = page.friend();
-    friend.open(&link);
-    friend.see("quorum-scope[data-ready] >>> [data-server]");
-    assert_same(&view(&friend), &seen);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Clients and what they write.
 
-use crate::page::{Page, one, znode};
+use crate::page::{Page, znode};
 use serde_json::{Value, json};
 
 fn everywhere() -> Value {
@@ -31,24 +31,6 @@ fn a_znode_created_in_the_clients_panel_is_on_every_server() {
 }
 
 #[test]
-fn each_servers_own_tree_is_shown() {
-    let (page, leader) = Page::led();
-    let behind = if leader == "S5" { "S4" } else { "S5" };
-    page.type_line(&format!("isolate {behind}"));
-    page.type_line(&format!("client A open {leader}"));
-    page.type_line("client A create /app hello");
-    page.advance(500);
-
-    page.see("[data-znode='/app']:not(.missing)");
-    page.choose("select[aria-label=Server]", behind);
-    page.see("[data-znode='/app'].missing");
-    let view = page.view();
-    let on = znode(&view, "/app").unwrap()["on"].as_array().unwrap();
-    assert!(!on.contains(&json!(behind)), "{on:?}");
-    assert_eq!(on.len(), 4);
-}
-
-#[test]
 fn an_ephemeral_goes_with_its_client() {
     let (page, leader) = Page::led();
     page.run(&format!("client A open {leader}"));
@@ -67,17 +49,4 @@ fn an_ephemeral_goes_with_its_client() {
     page.click("[role=menu] [data-command='client A kill']");
     page.advance(3_000);
     assert_eq!(znode(&page.view(), "/here"), None);
-}
-
-#[test]
-fn a_refused_operation_says_so_where_it_was_asked_for() {
-    let (page, leader) = Page::led();
-    page.run(&format!("client A open {leader}"));
-    page.show("Clients");
-    page.fill("form.operation input[aria-label=path]", "/no/parent");
-    page.push("Send");
-    page.advance(300);
-    assert!(page.text(".operations .failed .outcome").contains("NONODE"));
-    let view = page.view();
-    assert_eq!(one(&view, "clients", "id", "A")["state"], "connected");
 }

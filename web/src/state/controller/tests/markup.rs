@@ -1,20 +1,13 @@
-//! Reads what the components draw of a page, and presses the controls whose handles say what they do.
+//! Reads what the components draw of a page.
 
 use quorumscope_core::ids::ServerId;
 use scraper::{ElementRef, Html, Selector};
+use yew::{Callback, html};
 
 use super::page::Page;
 use crate::app::still::drawn;
-use crate::input::intent::{Intent, Target};
-use crate::state::action::Action;
+use crate::panels::menu::ContextMenu;
 use crate::state::desk::Refusal;
-use crate::svg::geometry::Size;
-
-/// The room that each picture gets.
-const ROOM: Size = Size {
-    width: 900.0,
-    height: 500.0,
-};
 
 /// A server by its name, such as `S3`.
 #[track_caller]
@@ -23,13 +16,32 @@ pub(super) fn server_id(name: &str) -> ServerId {
 }
 
 impl Page {
-    /// The elements of a CSS selector. Each component is in its initial state, so folded menus stay folded.
+    /// Each component is in its initial state, so the menu's groups are folded. An unfolded menu is drawn a second time,
+    /// in the form that figures use, which has no folds.
+    fn draw(&self) -> String {
+        let (menu, offers) = (&self.screen.desk.menu, &self.screen.snapshot.menu);
+        let page = html! {
+            <>
+                { self.screen.draw(&self.model, &self.host) }
+                if self.unfolds_menu {
+                    <ContextMenu menu={menu.clone()} offers={offers.clone()} brief=true refused={None::<Refusal>} on={Callback::noop()} />
+                }
+            </>
+        };
+        drawn(page, self.room)
+    }
+
+    /// The elements of a CSS selector.
     #[track_caller]
     pub(super) fn all(&self, selector: &str) -> Vec<ElementRef<'_>> {
-        let draw = || drawn(self.screen.draw(&self.model, &self.host), ROOM);
-        let document = self.document.get_or_init(|| Html::parse_fragment(&draw()));
+        let document = (self.document).get_or_init(|| Html::parse_fragment(&self.draw()));
         let selector = Selector::parse(selector).expect(selector);
         document.select(&selector).collect()
+    }
+
+    #[track_caller]
+    pub(super) fn count(&self, selector: &str) -> usize {
+        self.all(selector).len()
     }
 
     #[track_caller]
@@ -38,7 +50,7 @@ impl Page {
     }
 
     #[track_caller]
-    fn first(&self, selector: &str) -> ElementRef<'_> {
+    pub(super) fn first(&self, selector: &str) -> ElementRef<'_> {
         let Some(element) = self.all(selector).first().copied() else {
             panic!("the page has no {selector}");
         };
@@ -47,20 +59,26 @@ impl Page {
 
     #[track_caller]
     pub(super) fn texts(&self, selector: &str) -> Vec<String> {
-        let elements = self.all(selector).into_iter();
-        elements.map(|element| element.text().collect()).collect()
+        self.all(selector).into_iter().map(text_of).collect()
     }
 
     /// The text of the first element of a selector.
     #[track_caller]
     pub(super) fn text(&self, selector: &str) -> String {
-        self.first(selector).text().collect()
+        text_of(self.first(selector))
     }
 
     /// An attribute of the first element of a selector.
     #[track_caller]
     pub(super) fn attribute(&self, selector: &str, name: &str) -> Option<String> {
         self.first(selector).attr(name).map(str::to_owned)
+    }
+
+    /// An attribute of each element of a selector that has it.
+    #[track_caller]
+    pub(super) fn attributes(&self, selector: &str, name: &str) -> Vec<&str> {
+        let elements = self.all(selector).into_iter();
+        elements.filter_map(|element| element.attr(name)).collect()
     }
 
     /// Checks that the page has an element now.
@@ -76,48 +94,52 @@ impl Page {
         assert!(text.contains(words), "{selector} lacks “{words}”: {text}");
     }
 
-    /// Sends the action that a drawn control's handle names. Any other control needs [`Page::act`].
+    /// Checks that the page has no such element now.
     #[track_caller]
-    pub(super) fn click(&mut self, selector: &str) {
-        let (element, shown) = (self.first(selector), &self.screen.snapshot);
-        assert!(element.attr("disabled").is_none(), "{selector} is disabled");
-        let run = |lines: &[String]| match lines {
-            [line] => Action::Intent(Intent::Run(line.clone())),
-            _ => Action::Try(lines.to_vec()),
-        };
-        let select = |target| Action::Intent(Intent::Select(target));
-        let act = (shown.acts.iter()).find(|act| Some(act.handle) == element.attr("data-act"));
-        let action = if let Some(act) = act.filter(|_| element.attr("data-request").is_none()) {
-            run(act.lines.as_ref().expect("the act is possible"))
-        } else if let Some(line) = element.attr("data-command").map(str::to_owned) {
-            match element.attr("aria-disabled").and(element.attr("title")) {
-                Some(text) => Action::Refuse(Refusal {
-                    line,
-                    text: text.to_owned(),
-                }),
-                None => run(&[line]),
-            }
-        } else if let Some(sides) = element.attr("data-split") {
-            run(&shown
-                .sides
-                .usual
-                .iter()
-                .find(|usual| usual.sides == sides)
-                .unwrap()
-                .lines)
-        } else if let Some(line) = element.attr("data-try") {
-            Action::Try(line.lines().map(str::to_owned).collect())
-        } else if let Some(name) = element.attr("data-server") {
-            select(Target::Server(server_id(name)))
-        } else if let Some((name, index)) = element
-            .attr("data-entry")
-            .and_then(|own| own.split_once(':'))
-        {
-            let (server, index) = (server_id(name), index.parse().unwrap());
-            select(Target::Entry { server, index })
-        } else {
-            panic!("no handle says what {selector} does");
-        };
-        self.act(action);
+    pub(super) fn lacks(&self, selector: &str) {
+        assert_eq!(self.texts(selector), [""; 0], "{selector}");
     }
+
+    /// Checks that something is folded away under this name. The markup has its content whether it is open or not.
+    #[track_caller]
+    pub(super) fn see_fold(&self, name: &str) {
+        self.named("summary", name);
+    }
+
+    /// Plays frames until the page has an element.
+    #[track_caller]
+    pub(super) fn wait_for(&mut self, selector: &str) {
+        self.until(|page| page.has(selector));
+    }
+
+    /// Plays frames until the first element of a selector contains these words.
+    #[track_caller]
+    pub(super) fn wait_for_words(&mut self, selector: &str, words: &str) {
+        self.until(|page| page.has(selector) && page.text(selector).contains(words));
+    }
+
+    /// The first element of a selector whose text, first part or label is `name`.
+    #[track_caller]
+    pub(super) fn named(&self, selector: &str, name: &str) -> ElementRef<'_> {
+        let is_named = |element: &ElementRef| {
+            let parts = [Some(*element), element.child_elements().next()];
+            let mut texts = parts.into_iter().flatten().map(text_of);
+            element.attr("aria-label") == Some(name) || texts.any(|text| text.trim() == name)
+        };
+        let Some(element) = self.all(selector).into_iter().find(is_named) else {
+            panic!("no {selector} is named {name}");
+        };
+        element
+    }
+}
+
+pub(super) fn text_of(element: ElementRef) -> String {
+    element.text().collect()
+}
+
+/// The elements of a CSS selector inside another element.
+#[track_caller]
+pub(super) fn within<'a>(element: ElementRef<'a>, selector: &str) -> Vec<ElementRef<'a>> {
+    let selector = Selector::parse(selector).expect(selector);
+    element.select(&selector).collect()
 }

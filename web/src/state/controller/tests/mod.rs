@@ -1,7 +1,40 @@
-//! Tests of the page without a browser. `page` drives the controller, and `markup` reads what the components draw of it.
+//! Tests of the page without a browser. `page` drives the controller, `markup` reads what the components draw of it,
+//! and `hands` uses their controls.
 //!
 //! A test that needs layout, focus, a component's own state or a browser's interface belongs in `tests/browser`.
 
+mod acts;
+mod api;
+mod chord;
+mod clients;
+mod compare;
+mod console;
+mod controls;
+mod coordination;
+mod embedded;
+mod etcd;
+mod faults;
+mod first_visit;
+mod hands;
+mod inside;
+mod keys;
+mod leases;
+mod lesson;
+mod log;
+mod long_story;
 mod markup;
 mod page;
+mod pictures;
+mod raft;
+mod recipes;
+mod request;
+mod ring;
+mod runs;
+mod server_acts;
+mod sessions;
 mod sheets;
+mod small_systems;
+mod stage;
+mod time;
+mod zab;
+mod znodes;

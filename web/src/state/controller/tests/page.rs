@@ -3,6 +3,7 @@
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
+use quorumscope_core::script::{self, Names, Step};
 use quorumscope_core::time::{Duration, Time};
 use serde_json::Value;
 use yew::Callback;
@@ -16,11 +17,17 @@ use crate::state::keys::{self, Focus, Press};
 use crate::state::launch::launch;
 use crate::state::model::Model;
 use crate::state::scenarios::SCENARIOS;
+use crate::svg::geometry::Size;
 
 /// Sixty frames a second.
 const FRAME_MS: f64 = 1_000.0 / 60.0;
 /// How long a person waits for a result, in milliseconds.
 const TIMEOUT_MS: f64 = 40_000.0;
+/// The room that each picture gets at first.
+const ROOM: Size = Size {
+    width: 900.0,
+    height: 500.0,
+};
 /// The words of an address that say how the run is shown. The others are settings of its cluster.
 const SHOWN: [&str; 9] = [
     "show", "start", "paused", "compare", "sweep", "subject", "pane", "theme", "scenario",
@@ -52,6 +59,12 @@ pub(super) struct Page {
     pub(super) effects: Vec<Effect>,
     /// The document, once a test has read it.
     pub(super) document: OnceCell<scraper::Html>,
+    /// The room that each picture gets.
+    pub(super) room: Size,
+    /// Whether the open menu shows the offers of all its groups.
+    pub(super) unfolds_menu: bool,
+    /// The attributes that are settings of the cluster.
+    settings: Vec<Attribute>,
     /// Each timer with the time at which it runs out.
     timers: Vec<(f64, Timer)>,
     wants_frame: bool,
@@ -100,6 +113,9 @@ impl Page {
             host,
             effects: Vec::new(),
             document: OnceCell::new(),
+            room: ROOM,
+            unfolds_menu: false,
+            settings,
             timers: Vec::new(),
             wants_frame: false,
         };
@@ -168,11 +184,11 @@ impl Page {
         self.send(Input::Do(action));
     }
 
-    /// Presses a key while nothing has the focus. `Shift+` may precede its name.
+    /// Presses a key while nothing has the focus. `Shift+` may precede its name, and the space bar is `Space`.
     #[track_caller]
     pub(super) fn press(&mut self, key: &str) {
         let press = Press {
-            key: key.trim_start_matches("Shift+"),
+            key: &key.trim_start_matches("Shift+").replace("Space", " "),
             shift: key.starts_with("Shift+"),
             focus: Focus::Page,
         };
@@ -190,6 +206,25 @@ impl Page {
     #[track_caller]
     pub(super) fn run(&mut self, line: &str) {
         self.call(|model| model.run(line)).expect(line);
+    }
+
+    /// Starts over with a script, as the element's `load()` does.
+    #[track_caller]
+    pub(super) fn load(&mut self, script: &str) {
+        let settings = self.settings.clone();
+        let loaded = self.call(|model| model.load(script, &settings));
+        loaded.expect("the script can be used");
+    }
+
+    pub(super) fn pause(&mut self) {
+        self.call(Model::pause);
+    }
+
+    /// Changes the attribute `show`.
+    pub(super) fn show_parts(&mut self, show: &str) {
+        self.host.0.insert("show".to_owned(), show.to_owned());
+        let face = self.model.read_face(show);
+        self.act(Action::Face(face));
     }
 
     /// Lets simulated milliseconds pass without frames.
@@ -263,6 +298,21 @@ impl Page {
         self.model.player().now()
     }
 
+    /// The current branch as a script.
+    pub(super) fn script(&mut self) -> String {
+        self.model.script()
+    }
+
+    /// Whether a condition of the language holds now.
+    #[track_caller]
+    pub(super) fn holds(&self, condition: &str) -> bool {
+        let names = Names::for_grammar(self.screen.view.protocol);
+        match script::parse_line_with(&format!("until {condition}"), 1, &names) {
+            Ok(Some(Step::Until { condition, .. })) => self.model.player().holds(&condition),
+            _ => panic!("{condition} is no condition"),
+        }
+    }
+
     /// The cluster as the element's `view()` gives it to scripts.
     pub(super) fn view(&self) -> Value {
         serde_json::to_value(self.model.whole_view()).unwrap()
@@ -278,4 +328,32 @@ pub(super) fn leader(view: &Value) -> Option<String> {
         server["term"] == leader["term"] && (server == leader || server["leader"] == leader["id"])
     });
     is_followed.then(|| leader["id"].as_str().unwrap_or_default().to_owned())
+}
+
+/// The member of one of the view's lists that has this id.
+#[track_caller]
+fn member<'a>(view: &'a Value, list: &str, id: &str) -> &'a Value {
+    let mut members = view[list].as_array().into_iter().flatten();
+    members.find(|member| member["id"] == id).expect(id)
+}
+
+#[track_caller]
+pub(super) fn server<'a>(view: &'a Value, id: &str) -> &'a Value {
+    member(view, "servers", id)
+}
+
+#[track_caller]
+pub(super) fn client<'a>(view: &'a Value, id: &str) -> &'a Value {
+    member(view, "clients", id)
+}
+
+pub(super) fn znode<'a>(view: &'a Value, path: &str) -> Option<&'a Value> {
+    let znodes = view["znodes"].as_array()?;
+    znodes.iter().find(|znode| znode["path"] == path)
+}
+
+/// The time of a view, in milliseconds.
+#[track_caller]
+pub(super) fn time(view: &Value) -> f64 {
+    view["time"].as_f64().expect("the view has a time")
 }

@@ -1,18 +1,17 @@
 //! The picture of the clients answers a student's questions about watches and locks.
 
-use crate::page::{Page, one};
+use super::page::{Page, client};
+use crate::input::intent::{Intent, Target};
+use crate::state::action::Action;
 
 fn server_of_a(page: &Page) -> String {
     let view = page.view();
-    one(&view, "clients", "id", "A")["server"]
-        .as_str()
-        .unwrap()
-        .to_owned()
+    client(&view, "A")["server"].as_str().unwrap().to_owned()
 }
 
 /// A laboratory in which A watches a setting.
 fn watching() -> Page {
-    let (page, _) = Page::led();
+    let (mut page, _) = Page::led();
     page.run("client A open leader timeout 2s");
     page.run("client A create /app");
     page.run("client A create /app/colour blue");
@@ -22,20 +21,19 @@ fn watching() -> Page {
 }
 
 /// Turns a laboratory into a figure of the clients.
-fn cards(page: Page) -> Page {
-    page.ask("cluster.pause()");
-    page.ask("cluster.show = 'state clients'");
+fn cards(mut page: Page) -> Page {
+    page.pause();
+    page.show_parts("state clients");
     page.see(".coordination");
     page
 }
 
 #[test]
 fn a_watch_names_its_server_moves_after_a_crash_and_ends_in_the_inbox() {
-    let page = cards(watching());
+    let mut page = cards(watching());
     let first = server_of_a(&page);
     assert_eq!(page.text(".co-watch .co-tag"), format!("watch at {first}"));
     page.click(&format!("[data-target={first}]"));
-    page.next_frame();
     page.click(&format!("[role=menu] [data-command='crash {first}']"));
     page.see(".co-lost[data-line='A /app/colour']");
     page.advance(2_000);
@@ -43,20 +41,18 @@ fn a_watch_names_its_server_moves_after_a_crash_and_ends_in_the_inbox() {
     assert_ne!(first, second);
     assert_eq!(page.text(".co-watch .co-tag"), format!("watch at {second}"));
 
-    page.eval("$(\"[data-target='/app/colour']\").focus()");
-    page.press("Enter");
-    page.next_frame();
+    page.click("[data-target='/app/colour']");
     page.click("[role=menu] [data-command^='client A set']");
     page.advance(2_000);
     assert!(page.text(".co-event").contains("/app/colour was changed"));
-    page.wait_until("$(\"[data-line='A /app/colour']\") === null");
+    page.lacks("[data-line='A /app/colour']");
 }
 
 #[test]
 fn the_client_that_is_called_next_gets_the_lock() {
-    let (page, _) = Page::led();
+    let (mut page, _) = Page::led();
     page.pick("examples", "A lock without the herd effect");
-    let page = cards(page);
+    let mut page = cards(page);
     let (holder, next) = (page.text(".news p"), page.text(".news p + p"));
     assert!(next.contains("is next, because"), "{next}");
     page.run(&format!("client {} release /lock", &holder[..1]));
@@ -67,17 +63,20 @@ fn the_client_that_is_called_next_gets_the_lock() {
 
 #[test]
 fn the_panels_show_a_watch_that_a_follower_holds() {
-    let (page, leader) = Page::led();
+    let (mut page, leader) = Page::led();
     let follower = if leader == "S5" { "S4" } else { "S5" };
     page.run(&format!("client A open {leader}"));
     page.run(&format!("client B open {follower}"));
     page.run("client A create /app");
     page.advance(500);
     page.click("[data-znode='/app']");
-    page.click("[data-as=B]");
-    page.click("[data-command='client B get /app watch']");
+    page.act_on_node("/app", "B", "Watch");
     page.advance(200);
-    page.click(&page.named(".node-acts button", "Inspect"));
+    let (path, server) = ("/app".to_owned(), Some(page.screen.snapshot.tree_of));
+    page.act(Action::Intent(Intent::Select(Target::Znode {
+        path,
+        server,
+    })));
     let facts = page.text(".inspector");
     assert!(facts.contains(&format!("B at {follower}")), "{facts}");
     assert!(facts.contains("S1, S2, S3, S4"), "{facts}");
@@ -91,10 +90,10 @@ fn the_panels_show_a_watch_that_a_follower_holds() {
 
 #[test]
 fn a_suggestion_fires_the_watch_and_a_read_handles_the_event() {
-    let page = watching();
+    let mut page = watching();
     page.push("fire A's watch");
     page.advance(1_000);
-    page.ask("cluster.show = 'state clients'");
+    page.show_parts("state clients");
     page.see(".co-event");
     page.run("client A get /app/colour");
     page.advance(200);
