@@ -150,7 +150,7 @@ fn of_two_leaders_only_the_one_with_a_majority_commits_its_request() {
         act(&mut player, "heal all; wait 10s");
         assert!(holders(&player, "x = 1").is_empty(), "{protocol}");
         let mut view = player.view(&Scope::default());
-        logs::add_details(&mut view, player.world());
+        player.add_grid(&mut view, None);
         let values = view.labels.applied_values().iter();
         assert!(
             values.map(|(_, value)| value).eq(["x = 2"; 5]),
@@ -381,7 +381,7 @@ fn a_request_is_told_by_the_key_and_value_that_it_names() {
         act(&mut player, &["request leader z=on"; 7].join("; "));
         assert_told(&player, "z = on, z = on and 3 more writes.");
         let mut view = player.view(&Scope::default());
-        logs::add_details(&mut view, player.world());
+        player.add_grid(&mut view, None);
         assert_eq!(view.labels.applied_values()[0].1, "x = 2, y = 5, no z");
     }
 }

@@ -20,6 +20,7 @@ mod forms;
 mod fuzz;
 mod given;
 mod goals;
+mod grid;
 mod growth;
 mod headless;
 mod impossible;

@@ -14,6 +14,7 @@ use super::{
     ReconfigureError, Replica, Role, Rules, Settings, Snapshot, Term, TransferError,
 };
 use crate::concern::EntryId;
+use crate::digest::Digest;
 use crate::erased::erase_payload;
 use crate::ids::ServerId;
 use crate::time::{Duration, Time};
@@ -101,6 +102,9 @@ erase_payload! {
                 Content::Configuration(_) => EntryKind::Configuration,
             };
             Some((entry.term, kind.name(), &entry.content))
+        }
+        fn digest(&self, index: Index) -> Option<Digest> {
+            self.get(index).map(Digest::of)
         }
         /// The command of an entry, for a view that knows the service.
         fn command(&self, index: Index) -> Option<&dyn Any> {

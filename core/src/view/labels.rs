@@ -17,18 +17,11 @@ pub struct Labels {
     joints: Vec<(ServerId, u64, Joint)>,
     /// Under Zab: the servers that know of a change of members, with the voters of each quorum that they need.
     pub(super) changes: Vec<(ServerId, Vec<Vec<ServerId>>)>,
-    /// See [`super::logs::pinned`].
-    pub(super) pinned: Option<u64>,
-    /// See [`super::logs::add_requests`] and [`super::logs::deletions`].
-    pub(super) entry_requests: Vec<(ServerId, u64, String)>,
+    pub(super) grid: super::logs::grid::Grid,
+    /// See [`super::logs::deletions`].
     pub(crate) deletions: Vec<super::logs::Deletion>,
     pub(crate) lost: Option<String>,
     pub(crate) returned: Option<super::logs::Returned>,
-    /// See [`super::logs::add_details`].
-    pub(super) session_entries: Vec<(ServerId, u64, ())>,
-    pub(super) errors: Vec<(ServerId, u64, ())>,
-    pub(super) applied_keys: usize,
-    pub(super) applied_values: Vec<(ServerId, String)>,
     has_unsent_write: bool,
     slots: Vec<(ServerId, u64, SlotLabel)>,
     pub(super) refusals: Vec<(ServerId, u64, &'static str)>,
@@ -145,7 +138,7 @@ impl Labels {
     fn add_entries(&mut self, world: &World, server: &ServerView) {
         let id = server.id;
         if let Some(process) = world.node(id).and_then(Node::process) {
-            // Zab's leader logs the error in place of the write, which `logs::add_details` reads.
+            // Zab's leader logs the error in place of the write, which `logs::grid` reads.
             for entry in server.log.iter().filter(|entry| entry.zxid.is_none()) {
                 let mut refusals = process.refusals().iter();
                 if let Some((_, error)) = refusals.find(|(index, _)| *index == entry.index) {
@@ -183,36 +176,6 @@ impl Labels {
     /// The contents of a server's slot, unless the slot is a hole.
     pub fn slot(&self, server: ServerId, index: u64) -> Option<&SlotLabel> {
         find(&self.slots, server, index)
-    }
-
-    /// The value and the client of a server's entry, as words that follow its label.
-    #[doc(hidden)]
-    pub fn entry_request(&self, server: ServerId, index: u64) -> &str {
-        find(&self.entry_requests, server, index).map_or("", String::as_str)
-    }
-
-    /// Whether a server's entry only opens, moves or ends a session.
-    #[doc(hidden)]
-    pub fn is_of_session(&self, server: ServerId, index: u64) -> bool {
-        find(&self.session_entries, server, index).is_some()
-    }
-
-    /// Whether a server's entry is a transaction of Zab that only records the error of a write.
-    #[doc(hidden)]
-    pub fn is_error(&self, server: ServerId, index: u64) -> bool {
-        find(&self.errors, server, index).is_some()
-    }
-
-    /// How many keys each of the [`Self::applied_values`] names.
-    #[doc(hidden)]
-    pub const fn applied_keys(&self) -> usize {
-        self.applied_keys
-    }
-
-    /// What each server that serves has applied of the direct writes: `x = 3`. It is empty in a run without them.
-    #[doc(hidden)]
-    pub fn applied_values(&self) -> &[(ServerId, String)] {
-        &self.applied_values
     }
 
     /// Whether a direct write waits for its leader's next heartbeat or ping.
@@ -276,7 +239,7 @@ impl Labels {
 }
 
 /// `labels` are in the order of servers and indexes.
-fn find<T>(labels: &[(ServerId, u64, T)], server: ServerId, index: u64) -> Option<&T> {
+pub(super) fn find<T>(labels: &[(ServerId, u64, T)], server: ServerId, index: u64) -> Option<&T> {
     let place = labels.binary_search_by_key(&(server, index), |(id, index, _)| (*id, *index));
     Some(&labels[place.ok()?].2)
 }

@@ -1,73 +1,19 @@
 //! Where the servers' logs and trees differ, and how far an entry has spread. The laboratory's grid draws it.
 
+pub(crate) mod grid;
+
+pub use grid::{PINNED, pinned};
+
+use self::grid::is_same;
 use super::coordination::quoted;
-use super::labels::{Labels, raft_log, zookeeper_command};
+use super::labels::{raft_log, zookeeper_command};
 use super::news::{Cut, Method};
 use super::poll::{Answer, quorums};
-use super::{EntryView, Scope, ServerView, View};
+use super::{EntryView, ServerView, View};
 use crate::ids::{ServerId, Zxid};
-use crate::raft::{Content, Index};
-use crate::sentence::verb;
-use crate::server::{Server, ZabTxn};
+use crate::raft::Index;
 use crate::sim::World;
-use crate::zookeeper::{Data, ErrorCode, Request, SessionId, Txn, Update};
-
-/// How many places stay in sight around the first difference.
-pub const PINNED: u64 = 3;
-
-/// Adds the places around the first difference to a view whose logs begin after them, at `first`.
-pub fn pin_difference(view: &mut View, world: &World, first: u64) {
-    if first == 1 || view.protocol.system().is_some() {
-        return;
-    }
-    let start = last_agreed(view, world).unwrap_or(first).max(1);
-    if start >= first {
-        return;
-    }
-    let scope = Scope {
-        log: (start, PINNED.min(first - start)),
-        details: false,
-    };
-    for (server, node) in view.servers.iter_mut().zip(world.nodes()) {
-        server
-            .log
-            .splice(..0, super::build::server(world, node, &scope).log);
-    }
-    view.labels = Labels::of(world, &view.servers);
-    view.labels.pinned = Some(start);
-}
-
-/// The first of the places that [`pin_difference`] has added.
-pub const fn pinned(view: &View) -> Option<u64> {
-    view.labels.pinned
-}
-
-/// The last place up to which all members have the same log.
-fn last_agreed(view: &View, world: &World) -> Option<u64> {
-    let longest = view.servers.iter().max_by_key(|server| server.last)?;
-    let members = world.configuration_of(longest.id)?;
-    let agreed = |server: &ServerView| {
-        if let Some((own, other)) = world.zab_log(server.id).zip(world.zab_log(longest.id)) {
-            return super::zab::place_of(world, own.last_where(|zxid| other.contains(zxid)));
-        }
-        let term = |id, index| raft_log(world, id)?.term_at(Index::new(index));
-        // Logs that agree at an index agree before it (Raft §5.3), so the search can halve them.
-        let (mut agreed, mut last) = (0, server.last);
-        while agreed < last {
-            let middle = (agreed + last).div_ceil(2);
-            match term(server.id, middle).zip(term(longest.id, middle)) {
-                Some((own, other)) if own != other => last = middle - 1,
-                _ => agreed = middle,
-            }
-        }
-        agreed
-    };
-    view.servers
-        .iter()
-        .filter(|server| members.contains(server.id))
-        .map(agreed)
-        .min()
-}
+use crate::zookeeper::Update;
 
 /// Whether another server's log ends with an entry that `leader` may not have.
 pub(super) fn has_stray_entries(world: &World, leader: ServerId) -> bool {
@@ -94,17 +40,15 @@ pub struct Version<'a> {
     pub committed: Vec<ServerId>,
 }
 
-/// The different entries at a place. Under Multi-Paxos, each ballot counts as one.
+/// The different entries at a place.
 pub fn versions(view: &View, index: u64) -> Vec<Version<'_>> {
     let mut versions: Vec<Version<'_>> = Vec::new();
     for server in &view.servers {
         let Some(entry) = server.entry(index) else {
             continue;
         };
-        // A rule that is switched off can give one term two entries.
-        let same = versions
-            .iter()
-            .position(|known| (known.entry.term, &known.entry.label) == (entry.term, &entry.label));
+        let same = (versions.iter())
+            .position(|known| is_same(view, (known.servers[0], known.entry), (server.id, entry)));
         let place = same.unwrap_or_else(|| {
             versions.push(Version {
                 entry,
@@ -120,203 +64,6 @@ pub fn versions(view: &View, index: u64) -> Vec<Version<'_>> {
         versions[place].committed.extend(knows.then_some(server.id));
     }
     versions
-}
-
-/// Adds the value and the client to the entries at the `selected` place, and at the first place where the logs differ.
-pub fn add_requests(view: &mut View, world: &World, selected: Option<u64>) {
-    let uncommitted = view.servers.iter().filter_map(|server| {
-        let mut open = server
-            .log
-            .iter()
-            .filter(|entry| !entry.committed)
-            .map(|entry| entry.index);
-        open.find(|index| versions(view, *index).len() > 1)
-    });
-    let mut requests = Vec::new();
-    for index in selected.into_iter().chain(uncommitted.min()) {
-        for Version { entry, servers, .. } in versions(view, index) {
-            // The label of a direct write has its value already.
-            let request = request_of(world, servers[0], entry);
-            let Some((session, data)) = request.filter(|(own, _)| *own != SessionId::NONE) else {
-                continue;
-            };
-            let value = data.map(|data| format!(" with {}", quoted(data)));
-            let client = world
-                .clients_by_session()
-                .get(&session)
-                .map(|client| format!(" for {client}"));
-            requests.push((servers[0], index, value.into_iter().chain(client).collect()));
-        }
-    }
-    view.labels.entry_requests = requests;
-}
-
-/// Adds what the laboratory's grid shows besides the entries: which of them belong to sessions or are errors, and the applied values.
-/// It also labels Zab's transactions with their requests.
-pub fn add_details(view: &mut View, world: &World) {
-    name_transactions(view, world);
-    let (labels, keys) = (&mut view.labels, latest_keys(world));
-    labels.applied_keys = keys.len();
-    for (server, node) in view.servers.iter().zip(world.nodes()) {
-        let sessions = (server.log.iter()).filter(|entry| is_of_session(world, server.id, entry));
-        (labels.session_entries).extend(sessions.map(|entry| (server.id, entry.index, ())));
-        let errors = server.log.iter().filter(|entry| {
-            let logged = entry.zxid.and_then(|zxid| logged(world, server.id, zxid));
-            logged.is_some_and(|logged| error_of(&logged.txn).is_some())
-        });
-        (labels.errors).extend(errors.map(|entry| (server.id, entry.index, ())));
-        // A Zab server without a leader has replayed its whole log, committed or not, and answers no client.
-        let serves = (world.server(server.id).and_then(Server::zab))
-            .is_none_or(crate::zab::Replica::is_serving);
-        if let Some(process) = node.process().filter(|_| serves && !keys.is_empty()) {
-            let text = |key: &&str| match process.direct_value(key) {
-                Some(value) => format!("{key} = {}", String::from_utf8_lossy(value)),
-                None => format!("no {key}"),
-            };
-            let texts: Vec<_> = keys.iter().map(text).collect();
-            labels.applied_values.push((server.id, texts.join(", ")));
-        }
-    }
-}
-
-/// The keys of the latest direct writes in alphabetical order, as many as fit beside a log.
-fn latest_keys(world: &World) -> Vec<&str> {
-    const MAX_KEYS: usize = 3;
-    let runs = world
-        .direct_writes()
-        .chunk_by(|one, next| one.assignment.key == next.assignment.key);
-    let mut keys = Vec::new();
-    for key in runs.rev().map(|run| run[0].assignment.key()) {
-        if let Err(place) = keys.binary_search(&key)
-            && keys.len() < MAX_KEYS
-        {
-            keys.insert(place, key);
-        }
-    }
-    keys
-}
-
-/// A transaction holds neither its client's name nor a refused request. Both come from the clients, as long as they
-/// remember them, so that Zab's log reads like Raft's.
-fn name_transactions(view: &mut View, world: &World) {
-    let clients = world.clients_by_session();
-    // After a takeover, it is unknown which of the two clients has opened or closed the session.
-    let is_shared = |session| {
-        let sessions = world
-            .clients()
-            .filter_map(|(_, node)| node.process().session());
-        sessions.filter(|own| own.session == session).count() > 1
-    };
-    for server in &mut view.servers {
-        for entry in &mut server.log {
-            let Some(logged) = entry.zxid.and_then(|zxid| logged(world, server.id, zxid)) else {
-                continue;
-            };
-            let Some(client) = clients.get(&logged.session) else {
-                continue;
-            };
-            entry.label = match &logged.txn {
-                Txn::CreateSession { .. } | Txn::CloseSession { .. }
-                    if is_shared(logged.session) =>
-                {
-                    continue;
-                }
-                Txn::CreateSession { .. } => format!("open {client}"),
-                Txn::CloseSession { ephemerals } => {
-                    let end = logged.ticket.map_or("expire", |_| "close");
-                    let noun = verb(ephemerals.len(), "ephemeral", "ephemerals");
-                    match ephemerals.len() {
-                        0 => format!("{end} {client}"),
-                        count => format!("{end} {client}, delete {count} {noun}"),
-                    }
-                }
-                txn if let Some(error) = error_of(txn)
-                    && let Some(request) = remembered_request(world, logged, entry) =>
-                {
-                    let refusal = (server.id, entry.index, error.name());
-                    (view.labels.refusals).extend(entry.committed.then_some(refusal));
-                    request.to_string()
-                }
-                _ => continue,
-            };
-        }
-    }
-}
-
-fn error_of(txn: &Txn) -> Option<ErrorCode> {
-    match txn {
-        Txn::Error(code) => Some(*code),
-        Txn::MultiFailed(failure) => Some(failure.code),
-        _ => None,
-    }
-}
-
-/// The request behind a transaction. It is unknown if two processes of one session have used the same xid.
-fn remembered_request<'a>(
-    world: &'a World,
-    logged: &ZabTxn,
-    entry: &EntryView,
-) -> Option<&'a Request> {
-    let owners = world.clients().filter(|(_, node)| {
-        (node.process().session()).is_some_and(|own| own.session == logged.session)
-    });
-    let mut operations = owners.filter_map(|(_, node)| {
-        node.process().operations().rfind(|operation| {
-            (operation.zxid.is_none() || operation.zxid == entry.zxid)
-                && node.xid_of(operation.number) == Some(logged.xid)
-        })
-    });
-    let request = operations.next()?.request.as_ref();
-    request.filter(|request| request.is_replicated() && operations.next().is_none())
-}
-
-fn is_of_session(world: &World, server: ServerId, entry: &EntryView) -> bool {
-    match entry.zxid {
-        Some(zxid) => logged(world, server, zxid).is_some_and(|logged| {
-            matches!(
-                logged.txn,
-                Txn::CreateSession { .. } | Txn::AttachSession { .. } | Txn::CloseSession { .. }
-            )
-        }),
-        None => raft_log(world, server)
-            .and_then(|log| zookeeper_command(log, Index::new(entry.index))?.session_verb())
-            .is_some(),
-    }
-}
-
-fn logged(world: &World, server: ServerId, zxid: Zxid) -> Option<&ZabTxn> {
-    let mut later = world.zab_log(server)?.iter_from(|other| other >= zxid);
-    Some(&later.next().filter(|logged| logged.zxid == zxid)?.txn)
-}
-
-/// The session and the data of a write of ZooKeeper's clients. The label of a session's own entry names its client already.
-fn request_of<'a>(
-    world: &'a World,
-    server: ServerId,
-    entry: &EntryView,
-) -> Option<(SessionId, Option<&'a Data>)> {
-    if let Some(zxid) = entry.zxid {
-        let logged = logged(world, server, zxid)?;
-        let data = match &logged.txn {
-            Txn::Create { data, .. } | Txn::SetData { data, .. } => data.as_ref(),
-            Txn::SetAcl { .. } | Txn::Multi(_) | Txn::Error(_) | Txn::Delete { .. } => None,
-            _ => return None,
-        };
-        return Some((logged.session, data));
-    }
-    let log = match world.server(server).and_then(Server::raft) {
-        Some(replica) => replica.log(),
-        None => &world.node(server)?.disk().image().raft()?.log,
-    };
-    let Content::Command(command) = &log.get(Index::new(entry.index))?.content else {
-        return None;
-    };
-    let data = match &command.update {
-        Update::Write(Request::Create { data, .. } | Request::Set { data, .. }) => data.as_ref(),
-        Update::Write(_) => None,
-        _ => return None,
-    };
-    Some((command.session, data))
 }
 
 /// The end of a log that its server has just deleted.
@@ -399,7 +146,7 @@ pub fn is_on_majority(view: &View, holder: &ServerView, entry: &EntryView) -> bo
     let stores = |server: &&ServerView| {
         server
             .entry(entry.index)
-            .is_some_and(|own| own.durable && (own.term, &own.label) == (entry.term, &entry.label))
+            .is_some_and(|own| own.durable && is_same(view, (server.id, own), (holder.id, entry)))
     };
     let answers: Vec<_> = view
         .servers
@@ -408,9 +155,7 @@ pub fn is_on_majority(view: &View, holder: &ServerView, entry: &EntryView) -> bo
         .map(|server| (server.id, Answer::Yes))
         .collect();
     let counts = quorums(&view.labels, holder, &answers);
-    view.protocol.system().is_none()
-        && !counts.is_empty()
-        && counts.iter().all(|(have, need)| have >= need)
+    !counts.is_empty() && counts.iter().all(|(have, need)| have >= need)
 }
 
 /// The running members whose znode has other data than `server`'s, grouped by that data. `None` is a missing znode.

@@ -1,8 +1,8 @@
 //! What the laboratory's log and ring say under Zab.
 
 use quorumscope_core::history::Player;
+use quorumscope_core::view::Scope;
 use quorumscope_core::view::poll::{self, Answer};
-use quorumscope_core::view::{Scope, logs};
 use quorumscope_core::zab::Phase;
 
 use crate::play::{play, state_line};
@@ -15,7 +15,7 @@ fn the_log_names_clients_and_refused_requests_as_under_raft() {
              client B delete /b; client B multi [ delete /c ]; wait 300ms; client A close; client B kill; wait 2s"
         ));
         let mut view = player.view(&Scope::default());
-        logs::add_details(&mut view, player.world());
+        player.add_grid(&mut view, None);
         let leader = view.leader().unwrap();
         let entries = leader.log.iter().filter(|entry| entry.kind == "command");
         entries

@@ -5,7 +5,7 @@ mod bursts;
 use quorumscope_cli::{Narration, run_to_end};
 use quorumscope_core::history::Player;
 use quorumscope_core::sim::log_lookups;
-use quorumscope_core::view::{Scope, logs, state_of};
+use quorumscope_core::view::{Scope, state_of};
 
 use crate::play::{play, run};
 use crate::sample;
@@ -24,8 +24,7 @@ fn count(work: impl FnOnce()) -> [u64; 3] {
 /// What the page asks of the core for one frame.
 fn draw(player: &Player) {
     let mut view = player.view(&Scope::default());
-    logs::add_details(&mut view, player.world());
-    player.mark_deletions(&mut view);
+    player.add_grid(&mut view, None);
     assert!(!state_of(player.world()).is_empty());
     assert!(!player.episodes(&view, 120).is_empty());
 }

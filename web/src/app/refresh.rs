@@ -6,7 +6,7 @@ use quorumscope_core::experiments::has_load;
 use quorumscope_core::script::Setting;
 use quorumscope_core::view::form::Form;
 use quorumscope_core::view::{
-    Extent, Suggestion, View, complete_suggestions, coordination_with, logs, parameters_of,
+    Extent, Suggestion, View, complete_suggestions, coordination_with, parameters_of,
     revisions_with,
 };
 
@@ -54,17 +54,7 @@ impl App {
 
     /// Adds what only the laboratory's grid draws to a view whose logs begin at `first`.
     pub(super) fn add_to_logs(&self, model: &Model, view: &mut View, first: u64) {
-        let player = model.player();
-        if self.desk.log.follow {
-            logs::pin_difference(view, player.world(), first);
-        }
-        let selected = match self.desk.selected {
-            Some(Target::Entry { index, .. }) => Some(index),
-            _ => None,
-        };
-        logs::add_requests(view, player.world(), selected);
-        logs::add_details(view, player.world());
-        player.mark_deletions(view);
+        (model.player()).add_grid(view, self.desk.log.follow.then_some(first));
     }
 
     /// The pictures that are shown besides the ring and the log.

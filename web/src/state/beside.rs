@@ -13,7 +13,7 @@ use quorumscope_core::history::{BranchView, Player};
 use quorumscope_core::script::{self, Header, Names, Protocol};
 use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::time::{Duration, Time};
-use quorumscope_core::view::{About, Episode, Scope, Sentence, Suggestion, View, logs, state_of};
+use quorumscope_core::view::{About, Episode, Scope, Sentence, Suggestion, View, state_of};
 use yew::Callback;
 
 use super::action::Action;
@@ -220,10 +220,7 @@ impl Beside {
             self.log = self.log.fitted(count, end_of(&self.view));
             let log = (self.log.first, count);
             let mut view = twin.view(&Scope { log, details });
-            if self.log.follow {
-                logs::pin_difference(&mut view, twin.world(), self.log.first);
-            }
-            logs::add_details(&mut view, twin.world());
+            twin.add_grid(&mut view, self.log.follow.then_some(self.log.first));
             self.view = Rc::new(view);
             if self.log == self.log.fitted(count, end_of(&self.view)) {
                 break;

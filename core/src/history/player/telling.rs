@@ -75,6 +75,14 @@ impl Player {
         view
     }
 
+    /// Adds all that only the laboratory's grid draws to the view of this instant. If its logs begin at `pins_before`,
+    /// an earlier difference between them stays in sight.
+    #[doc(hidden)]
+    pub fn add_grid(&self, view: &mut View, pins_before: Option<u64>) {
+        crate::view::logs::grid::add(view, self.world(), pins_before);
+        self.mark_deletions(view);
+    }
+
     /// Whether a leader has committed something after `time`, and up to now.
     #[doc(hidden)]
     pub fn has_committed_since(&self, time: Time) -> bool {
