@@ -5,10 +5,10 @@ use quorumscope_core::view::logs::{Version, deletions, lost, returned, versions}
 use quorumscope_core::zab::Pair;
 use yew::prelude::*;
 
+use super::heads::{differs, refusal};
 use super::sheet::Sheet;
-use super::{LogGridProps, heads, words};
+use super::{LogGridProps, words};
 use crate::input::intent::Target;
-use crate::inspector::slots::has_slots;
 use crate::pictures::ring::apart::named;
 
 pub(super) fn caption(props: &LogGridProps, sheet: &Sheet) -> Html {
@@ -21,36 +21,23 @@ pub(super) fn caption(props: &LogGridProps, sheet: &Sheet) -> Html {
         .or_else(|| has_returned(view))
         .or_else(|| deleted(view))
         .or_else(|| pointers(props))
-        .or_else(|| {
-            place(
-                view,
-                sheet.indices().find(|index| heads::differs(view, *index))?,
-            )
-        })
+        .or_else(|| place(view, sheet.indices().find(|index| differs(view, *index))?))
         .or_else(|| {
             let mut errors = sheet.indices().filter(|index| is_error(view, *index));
             errors
                 .next()
                 .map(|_| html! { <><b>{ "Refused: " }</b>{ words::ERROR }</> })
         })
-        .unwrap_or_else(|| legend(view));
+        .unwrap_or_else(legend);
     html! { <p class="log-caption" tabindex="0">{ text }</p> }
 }
 
-fn committed_word(view: &View) -> &'static str {
-    if view.servers.iter().any(has_slots) {
-        "chosen"
-    } else {
-        "committed"
-    }
-}
-
-fn legend(view: &View) -> Html {
+fn legend() -> Html {
     html! {
         <>
             <span><i></i>{ "in this log " }</span>
             <span><i class="majority"></i>{ "stored on a majority " }</span>
-            <span><i class="committed"></i>{ "known to be " }{ committed_word(view) }</span>
+            <span><i class="committed"></i>{ "known to be committed" }</span>
         </>
     }
 }
@@ -110,10 +97,9 @@ fn pointers(props: &LogGridProps) -> Option<Html> {
 }
 
 fn place(view: &View, index: u64) -> Option<Html> {
-    let (versions, is_paxos) = (versions(view, index), view.servers.iter().any(has_slots));
+    let versions = versions(view, index);
     let name = match versions.first()?.entry.zxid {
         Some(zxid) => format!("Transaction {}", Pair(zxid)),
-        None if is_paxos => format!("Slot {index}"),
         None => format!("Entry {index}"),
     };
     let version = |Version {
@@ -122,9 +108,8 @@ fn place(view: &View, index: u64) -> Option<Html> {
                        committed,
                    }: &Version<'_>| {
         let request = view.labels.entry_request(servers[0], index);
-        let operation = match view.labels.slot(servers[0], index) {
-            Some(slot) => format!("{}, of ballot {}", slot.value, slot.ballot),
-            None if entry.zxid.is_some() => format!("{}{request}", entry.label),
+        let operation = match entry.zxid {
+            Some(_) => format!("{}{request}", entry.label),
             None => format!("{}{request}, of term {}", entry.label, entry.term),
         };
         let holders = if servers.len() == view.servers.len() {
@@ -132,20 +117,18 @@ fn place(view: &View, index: u64) -> Option<Html> {
         } else {
             named(servers)
         };
-        let progress = match (committed.len(), committed_word(view)) {
-            (0, _) if entry.committed => String::new(),
-            (0, word) => format!(", not known to be {word}"),
-            (count, word) if count < servers.len() => {
-                format!(", known by {} to be {word}", named(committed))
-            }
-            (_, word) => format!(", {word}"),
+        let progress = match committed.len() {
+            0 if entry.committed => String::new(),
+            0 => ", not known to be committed".to_owned(),
+            all if all == servers.len() => ", committed".to_owned(),
+            _ => format!(", known by {} to be committed", named(committed)),
         };
         format!(" {holders}: {operation}{progress}.")
     };
-    let failure = heads::refusal(view, index)
+    let failure = refusal(view, index)
         .map(|error| format!(" The committed operation failed with {error}."))
         .or_else(|| is_error(view, index).then(|| format!(" {}", words::ERROR)));
     Some(
-        html! { <><b>{ name }{ if heads::differs(view, index) { " differs." } else { "." } }</b>{ for versions.iter().map(version) }{ failure }</> },
+        html! { <><b>{ name }{ if versions.len() > 1 { " differs." } else { "." } }</b>{ for versions.iter().map(version) }{ failure }</> },
     )
 }

@@ -12,7 +12,6 @@ use super::heads::{differs, slanted};
 use super::row::term_end;
 use super::sheet::{Layout, Sheet};
 use super::words::{shortened, term_and_operation};
-use crate::inspector::slots::has_slots;
 use crate::pictures::ring::CROWN;
 use crate::state::log_window::{LogWindow, end_of};
 use crate::svg::geometry::Size;
@@ -142,7 +141,6 @@ pub(super) fn heads(view: &View, sheet: &Sheet, zxids: Option<&BTreeMap<u64, Zxi
     };
     let title = match zxids {
         Some(_) => "zxid",
-        None if view.servers.iter().any(has_slots) => "slot",
         None => "index",
     };
     html! {

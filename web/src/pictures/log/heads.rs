@@ -1,6 +1,6 @@
 //! The operation at the head of a column of the log.
 
-use quorumscope_core::view::logs::{Version, versions};
+use quorumscope_core::view::logs::versions;
 use quorumscope_core::view::{EntryKind, EntryView, ServerView, View};
 use yew::prelude::*;
 
@@ -37,7 +37,7 @@ pub(super) fn refusal(view: &View, index: u64) -> Option<&'static str> {
 pub(super) fn slanted(view: &View, index: u64, sheet: &Sheet) -> Option<Html> {
     let (versions, refusal) = (versions(view, index), refusal(view, index));
     let first = versions.first()?.entry;
-    let differs = differs(view, index);
+    let differs = versions.len() > 1;
     let operation = of_column(view, index)?;
     let is_minor = is_minor(
         view,
@@ -67,10 +67,7 @@ pub(super) fn slanted(view: &View, index: u64, sheet: &Sheet) -> Option<Html> {
     })
 }
 
-/// Whether the logs have different entries at a place. A value that Multi-Paxos has proposed again is still the same.
+/// Whether the logs have different entries at a place.
 pub(super) fn differs(view: &View, index: u64) -> bool {
-    let value = |version: &Version<'_>| Some(&view.labels.slot(version.servers[0], index)?.value);
-    versions(view, index)
-        .windows(2)
-        .any(|pair| value(&pair[0]).is_none() || value(&pair[0]) != value(&pair[1]))
+    versions(view, index).len() > 1
 }
