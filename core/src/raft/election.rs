@@ -218,16 +218,20 @@ impl<P: Payload> Replica<P> {
                 itself: for_ == self.id,
             });
         }
-        let mine = self.log.last_position();
-        let is_enforced = self.rules.up_to_date_vote;
-        let check = || Check::LogBehind {
-            theirs,
-            mine,
-            is_enforced,
-        };
+        // Only a candidate whose log is at least as up to date as the voter's gets the vote (Raft §5.4.1).
+        let (mine, is_enforced) = (self.log.last_position(), self.rules.up_to_date_vote);
         let is_behind = !is_up_to_date(theirs, mine);
-        let changed = self.variant_compares_logs(candidate, theirs, is_behind);
-        if changed.unwrap_or_else(|| self.notes.check(is_behind, check)) && is_enforced {
+        let counts_as_behind = self.variant_compares_logs(candidate, theirs, is_behind);
+        let refuses_log = counts_as_behind && is_enforced;
+        // A variant that answers otherwise has noted its deviation instead.
+        if counts_as_behind == is_behind {
+            self.notes.check(is_behind, || Check::LogBehind {
+                theirs,
+                mine,
+                is_enforced,
+            });
+        }
+        if refuses_log {
             return Some(VoteRefusal::LogNotUpToDate { mine, theirs });
         }
         if theirs == mine && priority < self.priority && !transfer {

@@ -85,28 +85,29 @@ impl<P: Payload> Replica<P> {
         self.runs(Variant::HeartbeatSkipsCheck)
     }
 
-    /// Whether a candidate's log counts as behind, if that differs from the correct answer, `is_behind`.
+    /// Whether a candidate's log counts as behind. The correct answer is `is_behind`.
     pub(in crate::raft) fn variant_compares_logs(
         &mut self,
         candidate: ServerId,
         theirs: LogPosition,
         is_behind: bool,
-    ) -> Option<bool> {
+    ) -> bool {
         let mine = self.log.last_position();
-        let refuses = match self.settings.algorithm.variant? {
-            Variant::LongestLogWins => theirs.index < mine.index,
-            Variant::LastTermOnly => theirs.term < mine.term,
-            _ => return None,
+        let refuses = match self.settings.algorithm.variant {
+            _ if !self.rules.up_to_date_vote => is_behind,
+            Some(Variant::LongestLogWins) => theirs.index < mine.index,
+            Some(Variant::LastTermOnly) => theirs.term < mine.term,
+            _ => is_behind,
         };
-        (refuses != is_behind && self.rules.up_to_date_vote).then(|| {
+        if refuses != is_behind {
             self.deviate(Decision::MisjudgesLog {
                 candidate,
                 theirs,
                 mine,
                 refuses,
             });
-            refuses
-        })
+        }
+        refuses
     }
 
     pub(in crate::raft) fn variant_resets_timer(
