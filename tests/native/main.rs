@@ -1,6 +1,7 @@
 //! Tests of the whole that need no set-up, in one program: linking one is faster than linking eight.
 
 mod architecture;
+mod bare_replica;
 mod chord;
 mod chubby_sentences;
 mod chubby_silence;

@@ -30,14 +30,13 @@ impl<P: Payload> Replica<P> {
         }
     }
 
-    /// The new deviation of the last step. The released `Output` and `RaftFact` cannot gain a variant for it.
-    pub(crate) fn take_deviation(&mut self) -> Option<Box<Deviation>> {
+    /// Takes the latest decision in which this replica's variant has departed from correct Raft, unless the host has
+    /// taken it already. Call it after each step. A decision that heartbeats repeat is reported once.
+    // The released `Output` and `RaftFact` cannot gain a variant for it.
+    pub fn take_deviation(&mut self) -> Option<Deviation> {
         let known = &mut self.deviations.0;
-        if std::mem::take(&mut known.is_unreported) {
-            known.last.clone()
-        } else {
-            None
-        }
+        let is_new = std::mem::take(&mut known.is_unreported);
+        known.last.as_deref().filter(|_| is_new).copied()
     }
 
     /// The entry at which a new leader begins to probe, if that is not its last one.

@@ -60,7 +60,7 @@ pub(in crate::raft) struct Deviations {
 
 impl Deviation {
     /// What the server does, without a subject, and then what correct Raft would do, without the last full stop.
-    pub(crate) fn words(&self) -> String {
+    pub fn words(&self) -> String {
         let term = self.term;
         match self.decision {
             Decision::ProbesFromStart { correct } => {

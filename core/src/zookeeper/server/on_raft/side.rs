@@ -165,7 +165,7 @@ impl RaftSide {
     /// Hands on what the replica wants done, and takes over the leader's snapshot if one came.
     pub(in crate::zookeeper::server) fn pass_on_outputs(&mut self, out: &mut Vec<Output>) -> Told {
         let mut told = Told::default();
-        if let Some(deviation) = self.replica.take_deviation() {
+        if let Some(deviation) = self.replica.take_deviation().map(Box::new) {
             out.push(Output::Fact(Fact::Server(ServerFact::Deviated(deviation))));
         }
         if self.scratch.0.is_empty() {
