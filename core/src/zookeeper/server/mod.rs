@@ -174,6 +174,16 @@ impl Server {
     }
 
     /// Takes one input and appends what must be done to `out`. `random` is one fresh draw.
+    ///
+    /// The host, which is the program that calls this, has these duties. `examples/zookeeper.rs` shows such a host.
+    /// - **Order.** Carry out the outputs in their order, and give the server one input at a time.
+    /// - **Timers.** Keep one timer of each kind, by `clocks.elapsed`. [`Output::SetTimer`] replaces it, and a replaced or
+    ///   cancelled timer must not fire.
+    /// - **Disk.** Store the writes in their order, and return a write's token in [`Input::Stored`] only once that write is
+    ///   durable. A token confirms all earlier ones, and means nothing after a restart.
+    /// - **Connections.** Each delivers in order, without gaps or duplicates, until it breaks. Answer [`Output::Connect`]
+    ///   with [`Input::ConnectionUp`] or [`Input::ConnectionDown`], and report each connection that breaks or that its other
+    ///   end closes. Only the messages of [`Output::Send`] may be lost, repeated or reordered.
     pub fn step(&mut self, clocks: Clocks, random: Bits, input: Input, out: &mut Vec<Output>) {
         self.clocks = clocks;
         let now = clocks.elapsed;
