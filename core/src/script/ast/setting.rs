@@ -39,16 +39,18 @@ const MAX_BACKOFF: u32 = 1_024;
 /// What errors call the value of `observers`.
 pub(in crate::script) const OBSERVERS: &str = "the number of observers";
 
-/// A setting's [`Value`]. That released type cannot gain a kind for the variants of Raft, so they are numbered.
-macro_rules! value {
+/// What a setting holds. The released [`Value`] cannot gain a kind for the variants of Raft.
+enum Content {
+    Value(Value),
+    Variant(Variant),
+}
+
+macro_rules! content {
     (Variant, $value:expr) => {
-        Value::Count(match $value {
-            Some(variant) => variant as u32 + 1,
-            None => 0,
-        })
+        Content::Variant($value)
     };
     ($kind:ident, $value:expr) => {
-        Value::$kind($value)
+        Content::Value(Value::$kind($value))
     };
 }
 
@@ -133,13 +135,11 @@ macro_rules! settings {
                 }
             }
 
-            /// The value. Of a given state, it is the number of the server. Of a variant, it is the place in
-            /// [`raft::Variant::NAMES`] from 1, or 0 for none; [`Self::written_value`] has the name.
-            pub const fn value(&self) -> Value {
+            const fn content(&self) -> Content {
                 match self {
-                    $(Self::$variant(value) => value!($kind, *value),)*
-                    Self::Given(given) => Value::Count(given.server.number() as u32),
-                    Self::Service(setting) => setting.typed(),
+                    $(Self::$variant(value) => content!($kind, *value),)*
+                    Self::Given(given) => content!(Count, given.server.number() as u32),
+                    Self::Service(setting) => Content::Value(setting.typed()),
                 }
             }
         }
@@ -357,11 +357,21 @@ impl Setting {
         }
     }
 
+    /// The value. Of a given state, it is the number of the server. Of a variant, it is the place in
+    /// [`raft::Variant::NAMES`] from 1, or 0 for none; [`Self::written_value`] has the name.
+    pub const fn value(&self) -> Value {
+        match self.content() {
+            Content::Value(value) => value,
+            Content::Variant(Some(variant)) => Value::Count(variant as u32 + 1),
+            Content::Variant(None) => Value::Count(0),
+        }
+    }
+
     /// The value as it is written after the name.
     pub fn written_value(&self) -> String {
-        match self {
-            Self::Variant(variant) => variant.map_or(NO_VARIANT, raft::Variant::name).to_owned(),
-            _ => self.value().to_string(),
+        match self.content() {
+            Content::Value(value) => value.to_string(),
+            Content::Variant(variant) => variant.map_or(NO_VARIANT, raft::Variant::name).to_owned(),
         }
     }
 
