@@ -10,11 +10,12 @@ use crate::time::Time;
 /// event that came about by itself, or one command; they are counted because several may share an
 /// instant.
 #[derive(Clone, Debug)]
-pub(super) struct Cursor {
-    pub(super) world: World,
-    pub(super) moves: u64,
+#[doc(hidden)]
+pub struct Cursor {
+    pub world: World,
+    pub moves: u64,
     /// How many commands were carried out.
-    pub(super) commands: usize,
+    pub commands: usize,
 }
 
 impl Cursor {
@@ -27,7 +28,7 @@ impl Cursor {
     }
 
     /// Makes the next recorded move, if it is due by `until`; else it is `until`.
-    pub(super) fn replay(&mut self, recorded: &[Timed], until: Time) -> bool {
+    pub fn replay(&mut self, recorded: &[Timed], until: Time) -> bool {
         let next = recorded
             .get(self.commands)
             .filter(|timed| timed.at <= until);

@@ -29,6 +29,8 @@ mod tests;
 pub use crate::script::Errors as OpenError;
 pub use attempt::{Attempt, Ended};
 pub use branch::BranchView;
+#[doc(hidden)]
+pub use cursor::Cursor;
 pub use goal::{Goal, GoalProgress};
 pub use marking::{Paper, TaskMark};
 pub use moments::MAX_KEY_MOMENTS;

@@ -190,8 +190,16 @@ impl Player {
         &mut self.branches[self.current]
     }
 
-    fn cursor(&self) -> &Cursor {
+    /// The reader's place.
+    #[doc(hidden)]
+    pub fn cursor(&self) -> &Cursor {
         self.past.as_ref().unwrap_or(&self.branch().frontier.cursor)
+    }
+
+    /// The last keyframe at or before the `moves`th move, from which a replay can start.
+    #[doc(hidden)]
+    pub fn keyframe(&self, moves: u64) -> &Cursor {
+        &self.branch().keyframes.before_move(moves).cursor
     }
 
     /// The world as the reader sees it.

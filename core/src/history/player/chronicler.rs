@@ -20,10 +20,7 @@ impl Chronicler {
     /// The entries up to the reader's place, the oldest first.
     pub fn follow(&mut self, player: &Player) -> &[Entry] {
         let (branch, reader) = (player.branch(), player.cursor().moves);
-        let begin = &branch
-            .keyframes
-            .before_move(reader.saturating_sub(BEHIND))
-            .cursor;
+        let begin = player.keyframe(reader.saturating_sub(BEHIND));
         self.replay.take_if(|(own, first, place)| {
             let is_cut = reader < place.moves && self.chronicle.begins_after(reader);
             *own != player.current || *first > reader || place.moves < begin.moves || is_cut

@@ -46,17 +46,17 @@ impl Tracer {
     pub fn follow(&mut self, player: &Player) {
         let branch = player.branch();
         let (end, reader) = (&branch.frontier.cursor, player.cursor().moves);
-        let begin = branch.keyframes.before_move(reader.saturating_sub(BEHIND));
+        let begin = player.keyframe(reader.saturating_sub(BEHIND));
         let now = player.now();
         let is_of_use = |trail: &Trail| {
             let diagram = &trail.diagram;
             trail.branch == player.current
                 && trail.place.moves <= end.moves
                 && trail.place.moves + AHEAD >= reader
-                && (diagram.from + MARGIN <= now || diagram.from <= begin.now())
+                && (diagram.from + MARGIN <= now || diagram.from <= begin.world.now())
         };
         if !self.trail.as_ref().is_some_and(is_of_use) {
-            let mut place = begin.cursor.clone();
+            let mut place = begin.clone();
             place.world.observe(true);
             self.trail = Some(Trail {
                 branch: player.current,

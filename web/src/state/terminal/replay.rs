@@ -5,9 +5,9 @@ use std::rc::Rc;
 
 use quorumscope_core::client::ClientFact;
 use quorumscope_core::explain::{Explain, Weight};
-use quorumscope_core::history::{Player, Timed};
-use quorumscope_core::ids::{ClientId, Endpoint, EventId};
-use quorumscope_core::script::{self, Header};
+use quorumscope_core::history::{Cursor, Player, Timed};
+use quorumscope_core::ids::{ClientId, Endpoint};
+use quorumscope_core::script::Header;
 use quorumscope_core::sim::{Fact, Record, World};
 use quorumscope_core::time::{Duration, Time};
 
@@ -15,10 +15,7 @@ use super::Entries;
 use super::printer::Printer;
 use crate::input::grammar;
 
-/// How many events lie between two recent checkpoints.
-const INTERVAL: u64 = 2_048;
-const MAX_CHECKPOINTS: usize = 64;
-/// How many events are replayed at once, so that a very long run does not freeze the page.
+/// About how many moves are replayed at once, so that a very long run does not freeze the page.
 const MAX_REPLAYED: u64 = 200_000;
 
 /// The consequences of a line are over when no client has heard anything for this long.
@@ -33,90 +30,73 @@ pub(crate) struct Spelling {
     pub(crate) line: String,
 }
 
-/// The last checkpoint is at the reader's place. All of them belong to the run of `header` and `commands`.
+/// All transcripts belong to the run of `header` and `commands`.
 #[derive(Default)]
 pub(crate) struct Replay {
     header: Header,
     commands: Vec<Timed>,
-    checkpoints: Vec<Checkpoint>,
+    /// The transcripts at the player's keyframes, oldest first, each with the number of its move.
+    at_keyframes: Vec<(u64, Printers)>,
+    here: Option<Place>,
 }
 
-#[derive(Clone)]
-struct Checkpoint {
-    world: World,
-    /// How many commands have run.
-    done: usize,
-    printers: BTreeMap<ClientId, Printer>,
+type Printers = BTreeMap<ClientId, Printer>;
+
+/// A place in the run, with the transcripts up to there.
+struct Place {
+    cursor: Cursor,
+    printers: Printers,
 }
 
 impl Replay {
     /// Goes to the reader's place.
     pub(crate) fn follow(&mut self, player: &Player, spellings: &[Spelling]) {
-        let (commands, event) = (
-            &player.commands()[..player.commands_done()],
-            player.world().event(),
-        );
-        if self.header != *player.header() {
-            self.header = player.header().clone();
-            self.checkpoints.clear();
-        }
-        let shared = self
-            .commands
-            .iter()
-            .zip(commands)
-            .take_while(|(old, new)| old == new)
-            .count();
-        self.commands.truncate(shared);
-        self.commands.extend_from_slice(&commands[shared..]);
-        self.checkpoints.retain(|Checkpoint { world, done, .. }| {
-            *done <= shared
-                && world.event() <= event
-                && commands
-                    .get(*done)
-                    .is_none_or(|next| world.now() <= next.at)
-        });
-        let mut here = self.checkpoints.pop().unwrap_or_else(|| Checkpoint {
-            world: World::new(player.world().settings().clone()),
-            done: 0,
-            printers: BTreeMap::new(),
-        });
-        here.skip_towards(player);
-        here.world.observe(true);
-        while here.done < commands.len() || here.world.event() < event {
-            self.keep(&here);
-            let next = commands.get(here.done);
-            if here
-                .world
-                .step_until(next.map_or(player.now(), |next| next.at))
-                .is_none()
-            {
-                let Some(next) = next else { break };
-                here.execute(next, spellings);
+        let reader = player.cursor();
+        let commands = &player.commands()[..reader.commands];
+        let mut here = self.resume(player, commands);
+        here.skip_to(player, reader.moves.saturating_sub(MAX_REPLAYED));
+        here.cursor.world.observe(true);
+        while here.cursor.moves < reader.moves && here.step(commands, spellings) {
+            let moves = here.cursor.moves;
+            if player.keyframe(moves).moves == moves {
+                self.at_keyframes.push((moves, here.printers.clone()));
             }
-            here.listen();
         }
-        self.checkpoints.push(here);
+        self.here = Some(here);
     }
 
-    fn keep(&mut self, here: &Checkpoint) {
-        let last = self
-            .checkpoints
-            .last()
-            .map_or(0, |last| last.world.event().number());
-        if here.world.event().number() < last + INTERVAL {
-            return;
+    /// The latest known place that lies in the reader's past, where `commands` have run.
+    fn resume(&mut self, player: &Player, commands: &[Timed]) -> Place {
+        if self.header != *player.header() {
+            *self = Self::default();
+            self.header = player.header().clone();
         }
-        if self.checkpoints.len() >= MAX_CHECKPOINTS {
-            let event = |place: usize| self.checkpoints[place].world.event().number();
-            let densest = (1..MAX_CHECKPOINTS * 3 / 4)
-                .min_by_key(|place| event(place + 1) - event(place - 1));
-            self.checkpoints.remove(densest.unwrap_or(0));
-        }
-        self.checkpoints.push(here.clone());
+        let pairs = self.commands.iter().zip(commands);
+        let shared = pairs.take_while(|(old, new)| old == new).count();
+        // A command runs after all events of its instant, so the two runs agree up to their first different command.
+        let different = [self.commands.get(shared), commands.get(shared)];
+        let fork = different.into_iter().flatten().map(|timed| timed.at).min();
+        let is_past = |cursor: &Cursor| {
+            cursor.moves <= player.cursor().moves
+                && cursor.commands <= shared
+                && fork.is_none_or(|fork| cursor.world.now() <= fork)
+        };
+        self.commands.truncate(shared);
+        self.commands.extend_from_slice(&commands[shared..]);
+        self.at_keyframes.retain(|(moves, _)| {
+            let keyframe = player.keyframe(*moves);
+            keyframe.moves == *moves && is_past(keyframe)
+        });
+        let here = self.here.take().filter(|here| is_past(&here.cursor));
+        here.unwrap_or_else(|| {
+            let (moves, printers) = self.at_keyframes.last().cloned().unwrap_or_default();
+            let cursor = player.keyframe(moves).clone();
+            Place { cursor, printers }
+        })
     }
 
     fn printer(&self, client: ClientId) -> Option<&Printer> {
-        self.checkpoints.last()?.printers.get(&client)
+        self.here.as_ref()?.printers.get(&client)
     }
 
     pub(crate) fn entries(&self, client: ClientId) -> Option<&Rc<Entries>> {
@@ -124,10 +104,7 @@ impl Replay {
     }
 
     pub(crate) fn clients(&self) -> impl Iterator<Item = ClientId> {
-        self.checkpoints
-            .last()
-            .into_iter()
-            .flat_map(|here| here.printers.keys().copied())
+        (self.here.iter()).flat_map(|here| here.printers.keys().copied())
     }
 
     /// Whether the command at this place of the recording has run, and lacks its answer.
@@ -137,60 +114,51 @@ impl Replay {
     }
 }
 
-impl Checkpoint {
-    /// Leaves out the events that are too far before the reader.
-    fn skip_towards(&mut self, player: &Player) {
-        let first = player.world().event().number().saturating_sub(MAX_REPLAYED);
-        let commands = player.commands();
-        let events = (self.world.event().number() + 1..first)
-            .rev()
-            .step_by(INTERVAL as usize);
-        let mut worlds = events.map(|event| player.world_after(EventId::new(event)));
-        // At a command's own time, a world does not tell whether the command has run.
-        let Some(world) = worlds.find(|world| commands.iter().all(|timed| timed.at != world.now()))
-        else {
+impl Place {
+    /// Leaves out all moves up to the keyframe before the `moves`th, if that keyframe lies ahead.
+    fn skip_to(&mut self, player: &Player, moves: u64) {
+        let keyframe = player.keyframe(moves);
+        if keyframe.moves <= self.cursor.moves {
             return;
-        };
-        self.done = commands.partition_point(|timed| timed.at < world.now());
-        for client in commands[..self.done]
-            .iter()
-            .filter_map(|timed| grammar::client_of(&timed.command))
-        {
+        }
+        self.cursor = keyframe.clone();
+        let commands = player.commands()[..keyframe.commands].iter();
+        for client in commands.filter_map(|timed| grammar::client_of(&timed.command)) {
             printer_of(&mut self.printers, client);
         }
         for printer in self.printers.values_mut() {
-            printer.skip(&world);
+            printer.skip(&keyframe.world);
         }
-        self.world = world;
     }
 
-    fn execute(&mut self, timed: &Timed, spellings: &[Spelling]) {
-        let place = self.done;
-        self.done += 1;
-        let outcome = script::execute(&mut self.world, &timed.command);
-        debug_assert!(
-            outcome.is_ok(),
-            "a recorded command runs again: {outcome:?}"
-        );
-        // Undo moves the later commands to other places.
-        let same = spellings.iter().filter(|spelling| spelling.timed == *timed);
-        let typed = same
-            .max_by_key(|spelling| spelling.place == place)
-            .map(|spelling| &*spelling.line);
-        let command = &timed.command;
-        if let Some(client) = grammar::client_of(command) {
-            printer_of(&mut self.printers, client).command(&self.world, place, command, typed);
+    /// Makes the next move, and prints what the clients see of it. Returns whether there was a move.
+    fn step(&mut self, commands: &[Timed], spellings: &[Spelling]) -> bool {
+        let place = self.cursor.commands;
+        let has_moved = self.cursor.replay(commands, Time::MAX);
+        if let [timed] = &commands[place..self.cursor.commands]
+            && let Some(client) = grammar::client_of(&timed.command)
+        {
+            // Undo moves the later commands to other places.
+            let same = spellings.iter().filter(|spelling| spelling.timed == *timed);
+            let typed = same
+                .max_by_key(|spelling| spelling.place == place)
+                .map(|spelling| &*spelling.line);
+            let printer = printer_of(&mut self.printers, client);
+            printer.command(&self.cursor.world, place, &timed.command, typed);
         }
+        self.listen();
+        has_moved
     }
 
     fn listen(&mut self) {
+        let world = &mut self.cursor.world;
         let mut sentences: BTreeMap<ClientId, Vec<String>> = BTreeMap::new();
-        for record in self.world.take_records() {
+        for record in world.take_records() {
             let Some(Endpoint::Client(client)) = record.who else {
                 continue;
             };
             if let Fact::Client(fact) = &record.fact {
-                printer_of(&mut self.printers, client).hear(&self.world, fact);
+                printer_of(&mut self.printers, client).hear(world, fact);
             } else if is_news(&record) {
                 sentences
                     .entry(client)
@@ -199,12 +167,12 @@ impl Checkpoint {
             }
         }
         for (client, sentences) in sentences {
-            printer_of(&mut self.printers, client).hear_service(&self.world, sentences);
+            printer_of(&mut self.printers, client).hear_service(world, sentences);
         }
     }
 }
 
-fn printer_of(printers: &mut BTreeMap<ClientId, Printer>, client: ClientId) -> &mut Printer {
+fn printer_of(printers: &mut Printers, client: ClientId) -> &mut Printer {
     printers
         .entry(client)
         .or_insert_with(|| Printer::new(client))

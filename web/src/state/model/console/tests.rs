@@ -1,3 +1,4 @@
+use quorumscope_core::history::Player;
 use quorumscope_core::time::Duration;
 
 use super::*;
@@ -260,6 +261,41 @@ fn a_transcript_follows_rewinds_branches_and_undo() {
     assert_eq!(screen(model, 'A'), all);
     model.again();
     assert_eq!(screen(model, 'A'), [""; 0]);
+}
+
+#[test]
+fn a_transcript_that_resumes_at_a_keyframe_is_that_of_a_replay_from_the_start() {
+    let model = &mut paused("raft");
+    for round in 0..6 {
+        model.run(&format!("client A create /n{round}")).unwrap();
+        model.run("wait 10s").unwrap();
+    }
+    let transcript = |replay: &mut Replay, player: &Player| {
+        replay.follow(player, &[]);
+        replay.entries(id('A')).cloned().unwrap()
+    };
+    let (player, mut following) = (&mut model.player, Replay::default());
+    let first = transcript(&mut following, player)[0].clone();
+    let last = player.keyframe(u64::MAX).clone();
+    let earlier = player.keyframe(last.moves - 1).clone();
+    assert!(earlier.moves > 0);
+    for (keyframe, line) in [(&last, "client A get /n0"), (&earlier, "client A kill")] {
+        // The new branch has keyframes of its own, at the same moves as the old one.
+        player.seek(keyframe.world.now() + Duration::from_millis(1));
+        player.run(line).unwrap();
+        player.run("wait 40s").unwrap();
+        for branch in [player.branches().len() as u32 - 1, 0] {
+            player.switch(branch).unwrap();
+            player.go_live();
+            for back in [0, 9] {
+                let time = player.end().as_micros() - back * 1_000_000;
+                player.seek(Time::from_micros(time));
+                let resumed = transcript(&mut following, player);
+                assert_eq!(resumed, transcript(&mut Replay::default(), player));
+                assert!(Rc::ptr_eq(&resumed[0], &first), "the start is not replayed");
+            }
+        }
+    }
 }
 
 #[test]
