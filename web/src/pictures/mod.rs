@@ -31,6 +31,7 @@ use yew::prelude::*;
 
 use crate::menus::offers;
 use crate::svg::geometry::Size;
+use crate::svg::number::num;
 use crate::svg::pen::{label, svg, translate};
 
 /// A picture that is too high shrinks this far. Below that it would be illegible, so it scrolls.
@@ -63,6 +64,14 @@ impl Canvas {
         let (units, pixels) = (Size { width, height }, (height * self.scale).floor());
         svg(classes!("picture", class), label, units, pixels, content)
     }
+}
+
+/// An explanation beside the pointer. It begins at `left` if it fits into `width` there, and `upright` is its `top` or `bottom`.
+fn pointer_note(left: f64, width: f64, upright: &str, title: String, text: String) -> Html {
+    const WIDEST: f64 = 320.0;
+    let left = num(left.min(width - WIDEST).max(0.0));
+    let style = format!("--widest:{}px;left:{left}px;{upright}", num(WIDEST));
+    html! { <p class="pointer-note" aria-hidden="true" ~style={style}><b>{ title }</b>{ text }</p> }
 }
 
 /// The length of a wait: `580 ms`, `1.2 s`.

@@ -90,10 +90,7 @@ pub(crate) fn ClientsView(props: &ViewProps) -> Html {
             _ => on.emit(Action::Intent(intent)),
         }),
     };
-    let style = format!(
-        "zoom:{zoom};width:{width}px;--tree:{}px",
-        num(layout.service.width)
-    );
+    let style = format!("zoom:{zoom};width:{width}px;{}", layout.sizes());
     html! {
         <section class="room-clients clients-view" ref={host} aria-label={format!("Clients and {}s", scene.view.node_word)}>
             <div class="scroller"><div class="sheet" ~style={style}>

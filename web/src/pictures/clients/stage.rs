@@ -11,12 +11,13 @@ use super::layout::{
 use super::{Scene, card};
 use crate::svg::geometry::Size;
 use crate::svg::lettering::wrap;
+use crate::svg::number::num;
 
 /// A narrower card has one button, and its other acts are in its menu.
 pub(crate) const MIN_WIDTH_FOR_ALL_ACTS: f64 = 345.0;
 /// In a narrower picture, the cards stand below the tree.
 const MIN_WIDTH_SIDE_BY_SIDE: f64 = 480.0;
-/// The height of the controls above and below the tree, as the style sheet has it.
+/// The height of the controls above and below the tree.
 const BAR: f64 = 32.0;
 /// The height of a node in one line, and the distance from one such node to the next.
 const LOW_NODE: f64 = 25.0;
@@ -25,7 +26,7 @@ const GAP: f64 = 3.0;
 /// The height of a card without a terminal, and the least and the usual most with one.
 const LOW_CARD: f64 = 51.0;
 const FULL_CARD: (f64, f64) = (93.0, 280.0);
-/// The heights of a prompt with its margin and of a line above it, as the style sheet has them.
+/// The heights of a prompt with its margin and of a line above it.
 const PROMPT: f64 = 28.0;
 const TRANSCRIPT_LINE: f64 = 15.0;
 /// The heights of the tree and of a card while they stand below each other.
@@ -62,6 +63,12 @@ impl Focus {
 }
 
 impl Layout {
+    /// The sizes that the controls over the picture share with it, as custom properties of CSS.
+    pub(crate) fn sizes(&self) -> String {
+        let [tree, bar, prompt, line] = [self.service.width, BAR, PROMPT, TRANSCRIPT_LINE].map(num);
+        format!("--tree:{tree}px;--tree-bar:{bar}px;--prompt:{prompt}px;--printed-line:{line}px")
+    }
+
     pub(crate) fn staged(scene: &Scene, size: Size, focus: &mut Focus) -> Self {
         let is_stacked = size.width < MIN_WIDTH_SIDE_BY_SIDE;
         let is_narrow = size.width < 700.0;

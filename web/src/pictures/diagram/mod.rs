@@ -20,6 +20,7 @@ use self::arrows::Messages;
 use self::chart::Chart;
 use self::gestures::{Grip, Hands, Pointing};
 
+use super::pointer_note;
 use super::ring::use_hover;
 use crate::browser::frames::millis;
 use crate::browser::picture;
@@ -41,8 +42,6 @@ const UNSEEN: Size = Size {
 const KEPT: (f64, f64) = (0.06, 0.88);
 /// In an overview it stops here, so that the running leases are seen to their ends.
 const BEFORE_LEASES: f64 = 0.74;
-/// The widest that an explanation is, as the style sheet has it.
-const WIDEST: f64 = 320.0;
 
 /// See [`TimeDiagram`].
 #[derive(Properties, PartialEq)]
@@ -264,9 +263,7 @@ fn now(props: &TimeDiagramProps, hands: &Hands) -> Html {
 fn explain(pointing: &Pointing, chart: &Chart, runs: Protocol) -> Option<Html> {
     let (title, text) = words::explain(&chart.diagram, pointing.thing, runs)?;
     let (x, y) = pointing.at;
-    let left = (x + 12.0).min(chart.head + chart.width - WIDEST).max(0.0);
-    let bottom = chart.height - y + 14.0;
-    Some(html! {
-        <p class="pointer-note" aria-hidden="true" ~style={format!("left:{}px;bottom:{}px", num(left), num(bottom))}><b>{ title }</b>{ text }</p>
-    })
+    let bottom = format!("bottom:{}px", num(chart.height - y + 14.0));
+    let width = chart.head + chart.width;
+    Some(pointer_note(x + 12.0, width, &bottom, title, text))
 }

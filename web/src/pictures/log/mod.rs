@@ -29,6 +29,7 @@ use self::gestures::{GridHands, Grip, Pointing};
 use self::row::{LogRow, same_log};
 use self::sheet::Sheet;
 use self::words::{Hint, hint};
+use super::pointer_note;
 use super::ring::hover::use_hover;
 use super::ring::pointed::focus;
 use crate::input::intent::{Intent, Target};
@@ -331,8 +332,6 @@ fn explain(
     sheet: &Sheet,
     rows: &[usize],
 ) -> Option<Html> {
-    /// The widest that an explanation is, as the style sheet has it.
-    const WIDEST: f64 = 320.0;
     let (server, left) = match pointing.target {
         Target::Server(server) => (server, 0.0),
         Target::Entry { server, index } => (server, sheet.left(index).max(0.0)),
@@ -341,15 +340,12 @@ fn explain(
     let Hint { title, text } = hint(&props.view, &pointing.target, props.known(server))?;
     let place = rows.iter().position(|row| *row == server.position())?;
     let top = sheet.top + place as f64 * sheet.pitch;
-    let left = num(left.min(sheet.width - WIDEST).max(0.0));
     let upright = if pointing.below {
         format!("top:{}px", num(top + sheet.pitch + 2.0))
     } else {
         format!("bottom:{}px", num(sheet.height(rows.len()) - top + 4.0))
     };
-    Some(html! {
-        <p class="pointer-note" aria-hidden="true" ~style={format!("left:{left}px;{upright}")}><b>{ title }</b>{ text }</p>
-    })
+    Some(pointer_note(left, sheet.width, &upright, title, text))
 }
 
 /// Asks for the window that is wanted where it is not the one that is given.
