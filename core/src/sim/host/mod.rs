@@ -110,7 +110,7 @@ pub(crate) trait Service: Value + Copy {
 
     /// What the service adds to a random run, and which of the usual parts it keeps.
     fn random_run(_dice: &mut Dice, _settings: &Settings, _length: Duration) -> RandomRun {
-        RandomRun::USUAL
+        RandomRun::usual(Vec::new())
     }
 
     /// See [`crate::systems::Program::recovery_check`].
@@ -130,11 +130,14 @@ pub(crate) struct RandomRun {
 }
 
 impl RandomRun {
-    pub(crate) const USUAL: Self = Self {
-        lines: Vec::new(),
-        usual_faults: true,
-        usual_clients: true,
-    };
+    /// These lines, beside the usual faults and clients.
+    pub(crate) const fn usual(lines: Vec<(u64, String)>) -> Self {
+        Self {
+            lines,
+            usual_faults: true,
+            usual_clients: true,
+        }
+    }
 }
 
 fn envelope<S: Service>(

@@ -205,10 +205,7 @@ impl Service for Cdn {
             lines.extend(crowd.map(|(client, _)| (at, format!("client {client} get {page}"))));
         }
         lines.extend(kit::slow_links(dice, settings, length, &kit::SLOW_LINKS));
-        RandomRun {
-            lines,
-            ..RandomRun::USUAL
-        }
+        RandomRun::usual(lines)
     }
 
     /// A new client publishes and reads. It reads again after its edge has crashed, with broken links, and with a silent cache.

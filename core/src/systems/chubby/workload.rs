@@ -105,10 +105,7 @@ pub(super) fn random_run(dice: &mut Dice, settings: &Settings, length: Duration)
     if dice.percent(40) {
         lines.extend(slow_links(dice, settings.servers, length.as_millis()));
     }
-    RandomRun {
-        lines,
-        ..RandomRun::USUAL
-    }
+    RandomRun::usual(lines)
 }
 
 /// Slows all links, or those of one server, to around or beyond the master lease. They are fast again when the run ends.

@@ -88,10 +88,7 @@ pub(super) fn random_run(dice: &mut Dice, servers: u16, length: u64) -> RandomRu
         }
         lines.push((start + 2_000, "client D kill".into()));
     }
-    RandomRun {
-        lines,
-        ..RandomRun::USUAL
-    }
+    RandomRun::usual(lines)
 }
 
 /// Clients must keep their locks, and so their leases, while one server is silent and the others are a majority.

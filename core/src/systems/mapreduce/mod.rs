@@ -183,10 +183,7 @@ impl Service for MapReduce {
             lines.extend([(start, named(fault)), (at + 999, named(repair))]);
         }
         lines.extend(kit::slow_links(dice, settings, length, &kit::SLOW_LINKS));
-        RandomRun {
-            lines,
-            ..RandomRun::USUAL
-        }
+        RandomRun::usual(lines)
     }
 
     /// A new client's jobs end with the right counts: with broken links, after a worker's crash, and with a silent worker.

@@ -196,10 +196,7 @@ impl Service for QuorumStore {
             }
         }
         lines.extend(kit::slow_links(dice, settings, length, &kit::SLOW_LINKS));
-        RandomRun {
-            lines,
-            ..RandomRun::USUAL
-        }
+        RandomRun::usual(lines)
     }
 
     /// The copies agree without any read, and a new client's write is read again, also while a server is silent.

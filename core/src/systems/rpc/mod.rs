@@ -171,10 +171,7 @@ impl Service for Rpc {
             lines.push((at + 999, "client D kill".into()));
         }
         lines.extend(kit::slow_links(dice, settings, length, &kit::SLOW_LINKS));
-        RandomRun {
-            lines,
-            ..RandomRun::USUAL
-        }
+        RandomRun::usual(lines)
     }
 
     /// A new client binds, and its call succeeds although the network loses it once.
