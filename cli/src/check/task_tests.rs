@@ -148,9 +148,9 @@ impl<'a> Attempt<'a> {
 }
 
 /// Calls `check` with each task and its ways, and fails with everything that it returns.
-fn check_tasks(check: impl Fn(&Question, &Figure, &[Way<'_>]) -> Vec<String>) {
-    let mut failures = Vec::new();
-    for (name, document) in course() {
+fn check_tasks(check: impl Fn(&Question, &Figure, &[Way<'_>]) -> Vec<String> + Sync) {
+    let failures = sample::on_all_cores(course(), |(name, document)| {
+        let mut failures = Vec::new();
         let file = format!("tests/data/tasks/{name}.txt");
         let table = fs::read_to_string(format!("{}/../{file}", env!("CARGO_MANIFEST_DIR")))
             .unwrap_or_default();
@@ -168,7 +168,9 @@ fn check_tasks(check: impl Fn(&Question, &Figure, &[Way<'_>]) -> Vec<String>) {
                 failures.push(format!("{file}, task {number}: {failure}"));
             }
         }
-    }
+        failures
+    });
+    let failures = failures.concat();
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }
 

@@ -4,7 +4,6 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
-use std::thread;
 
 use quorumscope_cli::document::question::Question;
 use quorumscope_cli::document::{Document, Format, chapter};
@@ -38,19 +37,9 @@ static SITE: LazyLock<Files> = LazyLock::new(|| {
 /// The course is checked once for all tests.
 static COURSE: LazyLock<Vec<Checked>> = LazyLock::new(|| {
     let pages = site::addresses(&path("course")).unwrap();
-    let pages: Vec<_> = pages.iter().collect();
-    // Other tests wait for this value, so a few threads use their cores.
-    thread::scope(|scope| {
-        let shares = pages.chunks(pages.len().div_ceil(4)).map(|share| {
-            let checks = share.iter().flat_map(|(page, file)| check(page, file));
-            scope.spawn(|| checks.collect::<Vec<_>>())
-        });
-        let shares: Vec<_> = shares.collect();
-        shares
-            .into_iter()
-            .flat_map(|share| share.join().unwrap())
-            .collect()
-    })
+    // Other tests wait for this value, so it takes their cores.
+    let checks = crate::sample::on_all_cores(&pages, |(page, file)| check(page, file));
+    checks.into_iter().flatten().collect()
 });
 
 fn html(page: &str) -> &'static str {

@@ -5,7 +5,6 @@ mod gaps;
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
-use std::thread;
 
 use quorumscope_cli::fuzz::{Options, trace_seed};
 use quorumscope_core::raft::Rules;
@@ -382,21 +381,7 @@ fn random_run(seed: u64) -> [bool; 4] {
 }
 
 fn assert_no_alarm(runs: usize) {
-    let threads = thread::available_parallelism().unwrap().get();
-    let share = move |first| {
-        (0..runs as u64)
-            .skip(first)
-            .step_by(threads)
-            .map(random_run)
-            .collect::<Vec<_>>()
-    };
-    let workers: Vec<_> = (0..threads)
-        .map(|first| thread::spawn(move || share(first)))
-        .collect();
-    let seen: Vec<_> = workers
-        .into_iter()
-        .flat_map(|worker| worker.join().unwrap())
-        .collect();
+    let seen = crate::sample::on_all_cores(0..runs as u64, random_run);
     let counts = [0, 1, 2, 3].map(|kind| seen.iter().filter(|run| run[kind]).count());
     println!("runs with two elections, a commit, a crash, a snapshot: {counts:?}");
     assert!(counts.iter().all(|count| *count >= runs / 4));

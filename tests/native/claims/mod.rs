@@ -57,28 +57,16 @@ const ETCD: Protocol = Protocol::Of(System::Etcd);
 
 /// Each seed gives one run of `fuzz`, and several runs of a few acts.
 fn survey(protocol: Protocol, seeds: Range<u64>) -> Survey {
-    let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    let share = |first| {
+    let surveys = sample::on_all_cores(seeds, |seed| {
         let mut survey = Survey::default();
-        for seed in seeds.clone().skip(first).step_by(threads) {
-            survey.replay(&workload::fuzzed(protocol, seed), None);
-            for variant in 0..3 {
-                survey.replay(&workload::few_acts(protocol, seed * 3 + variant), None);
-                survey.replay(&workload::one_way_cuts(protocol, seed * 3 + variant), None);
-            }
+        survey.replay(&workload::fuzzed(protocol, seed), None);
+        for variant in 0..3 {
+            survey.replay(&workload::few_acts(protocol, seed * 3 + variant), None);
+            survey.replay(&workload::one_way_cuts(protocol, seed * 3 + variant), None);
         }
         survey
-    };
-    std::thread::scope(|scope| {
-        let shares: Vec<_> = (0..threads)
-            .map(|first| scope.spawn(move || share(first)))
-            .collect();
-        shares
-            .into_iter()
-            .map(|share| share.join().unwrap())
-            .reduce(Survey::merge)
-            .unwrap()
-    })
+    });
+    surveys.into_iter().fold(Survey::default(), Survey::merge)
 }
 
 #[test]

@@ -33,6 +33,36 @@ struct Report {
 }
 
 impl Report {
+    /// Runs `check` with each seed, on all cores. Fails if a claim is false, and returns how often each kind was checked.
+    fn of_seeds(
+        protocol: &str,
+        seeds: Range<u64>,
+        check: impl Fn(u64, &mut Self) + Sync,
+    ) -> BTreeMap<&'static str, usize> {
+        let reports = sample::on_all_cores(seeds, |seed| {
+            let mut report = Self {
+                run: format!("{protocol}, seed {seed}"),
+                ..Self::default()
+            };
+            check(seed, &mut report);
+            (seed, report)
+        });
+        if let Some((seed, _)) = reports.iter().find(|(_, report)| !report.faults.is_empty()) {
+            println!("{}", workload(protocol, *seed).script);
+        }
+        let (mut checked, mut faults) = (BTreeMap::new(), Vec::new());
+        for (_, report) in reports {
+            for (claim, times) in report.checked {
+                *checked.entry(claim).or_default() += times;
+            }
+            faults.extend(report.faults);
+        }
+        println!("{protocol}: {checked:?}");
+        let count = faults.len();
+        assert!(count == 0, "{count} false claims:\n{}", faults.join("\n"));
+        checked
+    }
+
     fn check(&mut self, claim: &'static str, holds: bool, path: &PathView) {
         *self.checked.entry(claim).or_default() += 1;
         if !holds {
@@ -322,9 +352,7 @@ impl Oracle<'_> {
 }
 
 fn judge(protocol: &str, seeds: Range<u64>) -> BTreeMap<&'static str, usize> {
-    let mut report = Report::default();
-    for seed in seeds {
-        report.run = format!("{protocol}, seed {seed}");
+    Report::of_seeds(protocol, seeds, |seed, report| {
         let workload = workload(protocol, seed);
         let (player, twin) = (run(&workload.script), run(&workload.twin));
         assert_eq!(
@@ -341,29 +369,17 @@ fn judge(protocol: &str, seeds: Range<u64>) -> BTreeMap<&'static str, usize> {
             writes: workload.writes,
             log: final_log(&twin, protocol),
         };
-        let known = report.faults.len();
-        oracle.check_entries(&mut report);
-        oracle.check_watches(&mut report);
+        oracle.check_entries(report);
+        oracle.check_watches(report);
         for (id, operation) in requests(&oracle.player) {
             let path = oracle.path(Subject::Request(id));
-            Oracle::check_answer(&operation, &path, &mut report);
-            oracle.check_causes(id, &path, &mut report);
+            Oracle::check_answer(&operation, &path, report);
+            oracle.check_causes(id, &path, report);
             if let Some(write) = oracle.write_of(Some(id)) {
-                oracle.check_effect(write, &operation, &path, &mut report);
+                oracle.check_effect(write, &operation, &path, report);
             }
         }
-        if known == 0 && !report.faults.is_empty() {
-            println!("{}", workload.script);
-        }
-    }
-    println!("{protocol}: {:?}", report.checked);
-    assert!(
-        report.faults.is_empty(),
-        "{} false claims:\n{}",
-        report.faults.len(),
-        report.faults.join("\n")
-    );
-    report.checked
+    })
 }
 
 #[test]

@@ -65,9 +65,7 @@ const ARRIVAL: &str = "an event and an answer are numbered as they arrive";
 
 fn judge(seeds: &Range<u64>) {
     for protocol in ["raft", "zab", "etcd", "chubby"] {
-        let mut report = Report::default();
-        for seed in seeds.clone() {
-            report.run = format!("{protocol}, seed {seed}");
+        let checked = Report::of_seeds(protocol, seeds.clone(), |seed, report| {
             // The writers watch their own writes.
             let script = workload(protocol, seed).script;
             let watch = script.lines().find(|line| line.contains("watch")).unwrap();
@@ -77,18 +75,16 @@ fn judge(seeds: &Range<u64>) {
                 let path = Follower::new(&player, Subject::Request(id))
                     .path(&player)
                     .unwrap();
-                check_causes(&path, &mut report);
+                check_causes(&path, report);
                 check_arrivals(
                     &operation,
                     &path,
                     matches!(protocol, "raft" | "zab"),
-                    &mut report,
+                    report,
                 );
             }
-        }
-        println!("{protocol}: {:?}", report.checked);
-        assert!(report.faults.is_empty(), "{}", report.faults.join("\n"));
-        assert!(report.checked.contains_key(ARRIVAL), "{protocol}");
+        });
+        assert!(checked.contains_key(ARRIVAL), "{protocol}");
     }
 }
 

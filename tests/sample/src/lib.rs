@@ -1,6 +1,9 @@
 //! The two sizes of a slow test. `cargo test` runs the small size without optimization, and
 //! `cargo xtask test --only searches/seeds` runs the full size in a release build.
 
+use std::sync::Mutex;
+use std::{panic, thread};
+
 /// Whether tests run at their full size.
 pub fn is_full() -> bool {
     std::env::var_os("QUORUMSCOPE_ALL_SEEDS").is_some()
@@ -20,4 +23,38 @@ pub fn known_first(known: u64, limit: u64) -> impl Iterator<Item = u64> {
 /// All cases at the full size, and every `step`-th of them at the small size.
 pub fn every<T>(step: usize, cases: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
     cases.into_iter().step_by(size(step, 1))
+}
+
+/// The result of `work` for each case, in the order of the cases. Each core takes the next case as soon as it is free.
+pub fn on_all_cores<T, R: Send>(
+    cases: impl IntoIterator<Item = T, IntoIter: Send>,
+    work: impl Fn(T) -> R + Sync,
+) -> Vec<R> {
+    let cases = Mutex::new(cases.into_iter().enumerate());
+    let share = || -> Vec<_> {
+        let own = std::iter::from_fn(|| cases.lock().unwrap().next());
+        own.map(|(place, case)| (place, work(case))).collect()
+    };
+    let cores = thread::available_parallelism().map_or(1, usize::from);
+    let mut results: Vec<_> = thread::scope(|scope| {
+        let workers: Vec<_> = (0..cores).map(|_| scope.spawn(share)).collect();
+        let shares = workers.into_iter().map(thread::ScopedJoinHandle::join);
+        shares
+            .flat_map(|share| share.unwrap_or_else(|cause| panic::resume_unwind(cause)))
+            .collect()
+    });
+    results.sort_by_key(|(place, _)| *place);
+    results.into_iter().map(|(_, result)| result).collect()
+}
+
+#[test]
+fn each_case_runs_once_and_keeps_its_place() {
+    let doubled = on_all_cores(0..1_000, |number| 2 * number);
+    assert!(doubled.into_iter().eq((0..2_000).step_by(2)));
+}
+
+#[test]
+#[should_panic(expected = "case 7")]
+fn a_case_that_panics_fails_the_test_with_its_message() {
+    on_all_cores(0..10, |number| assert!(number != 7, "case {number}"));
 }

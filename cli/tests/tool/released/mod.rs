@@ -267,9 +267,9 @@ fn released_examinations_keep_their_scores() {
 #[test]
 #[ignore = "runs all built-in questions: cargo xtask test --only native/others"]
 fn hand_ins_that_draw_from_every_question_keep_their_scores() {
-    for release in [V0_1_3, V0_1_4, V0_1_5, V0_1_6] {
+    sample::on_all_cores([V0_1_3, V0_1_4, V0_1_5, V0_1_6], |release| {
         release.assert_grades("revision.txt --course course --csv", 0, "revision.csv");
-    }
+    });
 }
 
 #[test]
