@@ -212,10 +212,14 @@ fn select(all: bool, only: &[String], skipped: &[String]) -> Vec<Step> {
 }
 
 /// Runs the usual steps, all steps, or only those named; an error if one failed. With `resume`, it leaves out the
-/// steps that have passed on the same files.
+/// steps that have passed on the same inputs.
 pub(crate) fn run_steps(all: bool, only: &[String], resume: bool) -> Result<()> {
     let mut progress = Progress::load(target().join("passed-steps.txt"), root());
-    let skipped = if resume { &progress.passed[..] } else { &[] };
+    let skipped = if resume {
+        progress.passed()
+    } else {
+        Vec::new()
+    };
     if !skipped.is_empty() {
         println!(
             "These steps have passed on the present files: {}",
@@ -224,7 +228,7 @@ pub(crate) fn run_steps(all: bool, only: &[String], resume: bool) -> Result<()> 
     } else if resume {
         println!("No step has passed on the present files, so none is left out.");
     }
-    let steps = select(all, only, skipped);
+    let steps = select(all, only, &skipped);
     let named = |name| steps.iter().copied().find(|step| step.name == name);
     // A question about packages comes now, while the person is still watching.
     if let Some(Err(error)) = PAGES
