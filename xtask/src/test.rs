@@ -13,7 +13,7 @@ use std::env::consts::EXE_SUFFIX;
 use std::process::Command;
 use std::thread;
 use std::time::Instant;
-use xtask::shell::{EVERYTHING, FEATURES, command, find, root, run, run_and_read, target};
+use xtask::shell::{EVERYTHING, FEATURES, command, find, read, root, run, run_and_read, target};
 use xtask::tools::{self, WASM_TARGET};
 
 /// One part of the checks.
@@ -29,6 +29,8 @@ struct Step {
 #[derive(Clone, Copy)]
 enum Check {
     Call(fn(&mut Tests) -> Result<()>),
+    /// `cargo test`, which compiles the later steps' tests while its own run.
+    Native,
     Search(Search),
 }
 
@@ -72,7 +74,7 @@ const STEPS: [Step; 19] = [
         name: "native",
         holds: "`cargo test` passes, as the README has it",
         tier: Tier::Always,
-        check: Check::Call(|tests| cargo_test(&[], tests)),
+        check: Check::Native,
     },
     Step {
         name: "native/others",
@@ -241,12 +243,12 @@ pub(crate) fn run_steps(all: bool, only: &[String], resume: bool) -> Result<()> 
     // The page keeps only one core busy, so it is built beside the steps before it. The target is installed first,
     // because two steps must not install it at once.
     let page = named("page").filter(|_| tools::install_target().is_ok());
-    let mut page = page.map(|step| thread::spawn(move || step.run(&[])));
+    let mut page = page.map(|step| thread::spawn(move || step.run(&[], &[])));
     let mut outcomes = Vec::new();
     for step in &steps {
         let outcome = match page.take_if(|_| step.name == "page") {
             Some(page) => page.join().expect("a step returns its errors"),
-            None => step.run(&outcomes),
+            None => step.run(&outcomes, &steps),
         };
         progress.record(step.name, outcome.passed)?;
         outcomes.push(outcome);
@@ -263,7 +265,7 @@ impl Step {
         PAGES.contains(&(self.name, other))
     }
 
-    fn run(&self, earlier: &[Outcome]) -> Outcome {
+    fn run(&self, earlier: &[Outcome], chosen: &[Self]) -> Outcome {
         println!("\n== {}: {}", self.name, self.holds);
         let mut tests = Tests::default();
         let start = Instant::now();
@@ -273,6 +275,7 @@ impl Step {
         let result = match self.check {
             _ if lacks_page => Err(anyhow!("the page for these tests was not built")),
             Check::Call(check) => check(&mut tests),
+            Check::Native => native(chosen, &mut tests),
             Check::Search(search) => search.run(&mut tests),
         };
         if let Err(error) = &result {
@@ -333,6 +336,35 @@ fn doc(tests: &mut Tests) -> Result<()> {
 fn cargo_test(options: &[&str], tests: &mut Tests) -> Result<()> {
     let mut cargo = command("cargo", &["test", "--locked", "--no-fail-fast"]);
     run_and_read(cargo.args(options), |line| tests.read(line))
+}
+
+/// Cargo runs test programs one after the other, and each leaves a core idle at its end. Large crates compile on one
+/// core, too. So the tests of the later steps are compiled meanwhile.
+fn native(chosen: &[Step], tests: &mut Tests) -> Result<()> {
+    // Neither build replaces the tool, which the running tests call.
+    let later = [
+        ("native/others", &WITHOUT_DEFAULT_MEMBERS[..]),
+        ("browser", &["--test=browser"]),
+    ];
+    let later = later.into_iter();
+    let mut later: Vec<_> = later
+        .filter(|(name, _)| chosen.iter().any(|step| step.name == *name))
+        .collect();
+    let mut cargo = command("cargo", &["test", "--locked", "--no-fail-fast"]);
+    run_and_read(&mut cargo, |line| {
+        tests.read(line);
+        // The first line comes from a test program, so Cargo has released its build folder.
+        if !later.is_empty() {
+            let selections = std::mem::take(&mut later);
+            // The later steps wait for Cargo's lock, and report what does not compile.
+            thread::spawn(move || {
+                for (_, selection) in selections {
+                    let mut cargo = command("cargo", &["test", "--locked", "--no-run"]);
+                    read(cargo.args(EVERYTHING).args(selection));
+                }
+            });
+        }
+    })
 }
 
 /// Takes the workspace's default members, which `cargo test` has tested, out of a selection.
