@@ -151,10 +151,22 @@ fn a_variant_without_a_disaster_can_be_run() {
     page.see("dialog.what-if");
     page.eval("$('[data-change=next-index-from-one]').click()");
     page.click("dialog .primary:enabled");
-    // The search may end at any time and move the button, so it is pressed without coordinates.
-    let button = "$$('.disaster button').find(one => one.textContent === 'Run this cluster')";
-    page.wait_until(&format!("!!{button}"));
-    page.eval(&format!("{button}.click()"));
+    page.reads(".disaster button", "Run this cluster");
+    // The search may end at any time. Its last words are longer, and Stop becomes Close.
+    let places = "
+        const place = () => JSON.stringify($('.disaster button').getBoundingClientRect());
+        const texts = [$('.disaster p').firstChild, $$('.disaster button')[1].firstChild];
+        const [old, before] = [texts.map(text => text.data), place()];
+        [texts[0].data, texts[1].data] = [old[0].repeat(6), 'Close'];
+        const after = place();
+        [texts[0].data, texts[1].data] = old;
+        return [before, after];";
+    for width in [390, 1280] {
+        page.resize(width, 800);
+        let places = page.execute(places, &[]);
+        assert_eq!(places[0], places[1], "{width}");
+    }
+    page.click(".disaster button");
     page.wait_until("$('quorum-scope').playing && !$('.disaster')");
     page.see("[data-variant=next-index-from-one]");
 }

@@ -61,7 +61,7 @@ pub(crate) fn strip(disaster: &Disaster, on: &Callback<Action>) -> Html {
             && !matches!(disaster.stage, Stage::Found { has_rule: true, .. })
     });
     html! {
-        <div class="disaster" role="status">
+        <div class={classes!("disaster", run_instead.is_some().then_some("searching"))} role="status">
             <p>{ says }{ for predicted.map(|(_, text)| format!(" You predicted that {text}.")) }</p>
             <div class="buttons">{ run_instead }{ buttons }</div>
             if let Some(account) = &disaster.account {
