@@ -99,11 +99,12 @@ fn a_translated_chapter_plays_its_link_and_judges_its_question() {
         // The middle of a link that spans two lines lies beside it.
         page.eval("$('a[data-quorum]').click()");
         page.wait_until("$$('quorum-scope').some(figure => figure.playing)");
-        // The link and the answer scroll the page smoothly, so a pointer can miss these buttons.
         for button in ["li button", ".skip"] {
-            page.wait_until(&format!(
-                "[$('quorum-question').shadowRoot.querySelector('{button}')].some(button => button && !button.click())"
-            ));
+            // The link and the answer scroll the figure into view. As a reader would, the pointer waits for that.
+            let button = format!("quorum-question >>> {button}");
+            page.see(&button);
+            page.wait_until("scrollY === (await afterFrames(10) && scrollY)");
+            page.click(&button);
         }
         page.see("quorum-question >>> .right");
     }
