@@ -8,7 +8,6 @@ use fantoccini::actions::{
 };
 use fantoccini::key::Key;
 use serde_json::{Value, json};
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 /// How long a finger stays for a long press.
@@ -209,7 +208,6 @@ impl Browser {
     #[track_caller]
     fn perform(&self, actions: impl Into<fantoccini::actions::Actions>) {
         self.ask("input", self.client().perform_actions(actions));
-        self.has_new_input.store(true, Ordering::Relaxed);
     }
 }
 

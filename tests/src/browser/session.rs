@@ -24,8 +24,6 @@ const POLL: Duration = Duration::from_millis(25);
 pub struct Browser {
     chromium: Arc<Chromium>,
     address: String,
-    /// Whether a click or a key has come since the last script.
-    pub(super) has_new_input: AtomicBool,
     /// Whether the test has used DevTools, whose settings would outlast it in the window.
     has_used_devtools: AtomicBool,
 }
@@ -55,7 +53,6 @@ impl Browser {
         let browser = Self {
             chromium: Chromium::take(),
             address: site.address().to_owned(),
-            has_new_input: AtomicBool::new(false),
             has_used_devtools: AtomicBool::new(false),
         };
         // What was asked for and logged before is nobody's concern.
@@ -149,14 +146,8 @@ impl Browser {
     /// Runs JavaScript statements, which may `await` and `return`, with `arguments` as their `arguments`.
     #[track_caller]
     pub fn execute(&self, statements: &str, arguments: &[Value]) -> Value {
-        // After a slow frame, Yew handles input in a chain of timers. The script waits for later timers, or it could overtake the input.
-        let wait = if self.has_new_input.swap(false, Ordering::Relaxed) {
-            "for (let round = 0; round < 4; round++) await new Promise(done => setTimeout(done));"
-        } else {
-            ""
-        };
         let script = format!(
-            "return (async function () {{ {HELPERS} {wait} {statements} }}).apply(null, arguments);"
+            "return (async function () {{ {HELPERS} {statements} }}).apply(null, arguments);"
         );
         let result = self.client().execute(&script, arguments.to_vec());
         self.ask(&format!("running `{statements}`"), result)
