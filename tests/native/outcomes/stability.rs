@@ -61,7 +61,7 @@ fn keeps(later: &Episode, earlier: &Episode) -> bool {
 fn a_settled_row_keeps_its_words() {
     let mut changes = Vec::new();
     for protocol in ["raft", "zab"] {
-        for seed in 0..sample::size(6, 50) {
+        for seed in 0..sample::size(6, 100) {
             let mut player = Player::open(&format!("protocol {protocol}\nseed {seed}")).unwrap();
             let (mut dice, mut rows, mut past) = (Dice::new(seed), Vec::new(), Vec::new());
             for _ in 0..50 {

@@ -239,7 +239,7 @@ fn holders(servers: &[Server], label: &str) -> usize {
 fn the_news_of_random_runs_is_true_and_every_write_gets_some() {
     let (mut wrong, mut kinds) = (Vec::new(), BTreeSet::new());
     for protocol in ["raft", "zab", "etcd"] {
-        for seed in 0..sample::size(5, 50) {
+        for seed in 0..sample::size(5, 100) {
             let mut player =
                 Player::open(&format!("protocol {protocol}\nservers 5\nseed {seed}")).unwrap();
             let (mut dice, mut film, mut all) =
