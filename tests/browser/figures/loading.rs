@@ -283,8 +283,7 @@ fn a_run_goes_on_while_the_full_module_fails_and_moves_when_the_connection_is_ba
 fn a_run_keeps_its_past_its_future_and_its_start_in_the_full_module() {
     let script = ">wait 600ms\npause \"Look.\"\nwait 1s\ncrash S5</";
     let site = site(&FIGURE.replace("></", script));
-    // The run moves as a recording, whose `end` decides the linearizability that was not checked before.
-    let state = "[{ ...figure.view(), undecided: [] }, figure.script, figure.playing]";
+    let state = "[figure.view(), figure.script, figure.playing]";
     for steps in [
         "",
         "await figure.advance(900)",
@@ -294,7 +293,12 @@ fn a_run_keeps_its_past_its_future_and_its_start_in_the_full_module() {
         let browser = running(&site);
         let start = browser.eval(state);
         browser.execute(steps, &[]);
-        let before = browser.eval(state);
+        let mut before = browser.eval(state);
+        // An edited run moves as a recording. Its `end` checks linearizability, which a reader at that end then sees.
+        if steps == "figure.run('crash S1')" {
+            let undecided = before[0]["undecided"].as_array_mut().unwrap();
+            assert_eq!(undecided.pop().unwrap()["invariant"], "linearizability");
+        }
         browser.eval("figure.show = 'ring time'");
         browser.wait_until("$('[data-lane]') !== null");
         assert_eq!(browser.eval(state), before, "{steps}");
