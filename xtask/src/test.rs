@@ -243,11 +243,19 @@ pub(crate) fn run_steps(all: bool, only: &[String], resume: bool) -> Result<()> 
     // The page keeps only one core busy, so it is built beside the steps before it. The target is installed first,
     // because two steps must not install it at once.
     let page = named("page").filter(|_| tools::install_target().is_ok());
-    let mut page = page.map(|step| thread::spawn(move || step.run(&[], &[])));
+    let beside = |step: Step| (step.name, thread::spawn(move || step.run(&[], &[])));
+    let mut started: Vec<_> = page.map(beside).into_iter().collect();
     let mut outcomes = Vec::new();
     for step in &steps {
-        let outcome = match page.take_if(|_| step.name == "page") {
-            Some(page) => page.join().expect("a step returns its errors"),
+        // kazoo's tests mostly sleep. They cannot start earlier, because `native` builds the tool with other features.
+        if step.name == "native/others" {
+            started.extend(named("kazoo").map(beside));
+        }
+        let early = started
+            .extract_if(.., |(name, _)| *name == step.name)
+            .next();
+        let outcome = match early {
+            Some((_, thread)) => thread.join().expect("a step returns its errors"),
             None => step.run(&outcomes, &steps),
         };
         progress.record(step.name, outcome.passed)?;
