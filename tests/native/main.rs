@@ -1,6 +1,7 @@
 //! Tests of the whole that need no set-up, in one program: linking one is faster than linking eight.
 
 mod architecture;
+mod bare_replica;
 mod chord;
 mod chubby_sentences;
 mod chubby_silence;
@@ -20,6 +21,7 @@ mod forms;
 mod fuzz;
 mod given;
 mod goals;
+mod grid;
 mod growth;
 mod headless;
 mod impossible;

@@ -30,14 +30,13 @@ impl<P: Payload> Replica<P> {
         }
     }
 
-    /// The new deviation of the last step. The released `Output` and `RaftFact` cannot gain a variant for it.
-    pub(crate) fn take_deviation(&mut self) -> Option<Box<Deviation>> {
+    /// Takes the latest decision in which this replica's variant has departed from correct Raft, unless the host has
+    /// taken it already. Call it after each step. A decision that heartbeats repeat is reported once.
+    // The released `Output` and `RaftFact` cannot gain a variant for it.
+    pub fn take_deviation(&mut self) -> Option<Deviation> {
         let known = &mut self.deviations.0;
-        if std::mem::take(&mut known.is_unreported) {
-            known.last.clone()
-        } else {
-            None
-        }
+        let is_new = std::mem::take(&mut known.is_unreported);
+        known.last.as_deref().filter(|_| is_new).copied()
     }
 
     /// The entry at which a new leader begins to probe, if that is not its last one.
@@ -85,28 +84,29 @@ impl<P: Payload> Replica<P> {
         self.runs(Variant::HeartbeatSkipsCheck)
     }
 
-    /// Whether a candidate's log counts as behind, if that differs from the correct answer, `is_behind`.
+    /// Whether a candidate's log counts as behind. The correct answer is `is_behind`.
     pub(in crate::raft) fn variant_compares_logs(
         &mut self,
         candidate: ServerId,
         theirs: LogPosition,
         is_behind: bool,
-    ) -> Option<bool> {
+    ) -> bool {
         let mine = self.log.last_position();
-        let refuses = match self.settings.algorithm.variant? {
-            Variant::LongestLogWins => theirs.index < mine.index,
-            Variant::LastTermOnly => theirs.term < mine.term,
-            _ => return None,
+        let refuses = match self.settings.algorithm.variant {
+            _ if !self.rules.up_to_date_vote => is_behind,
+            Some(Variant::LongestLogWins) => theirs.index < mine.index,
+            Some(Variant::LastTermOnly) => theirs.term < mine.term,
+            _ => is_behind,
         };
-        (refuses != is_behind && self.rules.up_to_date_vote).then(|| {
+        if refuses != is_behind {
             self.deviate(Decision::MisjudgesLog {
                 candidate,
                 theirs,
                 mine,
                 refuses,
             });
-            refuses
-        })
+        }
+        refuses
     }
 
     pub(in crate::raft) fn variant_resets_timer(

@@ -94,7 +94,7 @@ impl<P: Pictures> Controller<P> {
             let log = (first, self.desk.log.count);
             let mut view = model.player().view(&Scope { log, details });
             if is_laboratory && !(self.desk.shows_clients && self.desk.in_clients_view) {
-                self.add_to_logs(model, &mut view, first);
+                (model.player()).add_grid(&mut view, self.desk.log.follow.then_some(first));
             }
             self.view = Rc::new(view);
             if self.log_first() == first {
