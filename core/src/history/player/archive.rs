@@ -88,7 +88,7 @@ impl Player {
             branches: self.branches.iter().map(archived).collect(),
             current: self.current,
             past: past.map(|past| (past.world.now().as_micros(), past.moves)),
-            undone: self.undone.clone(),
+            undone: self.undone.iter().map(Undone::without_places).collect(),
         }
     }
 }
@@ -263,7 +263,13 @@ impl Restorer {
         let place = self.player.branches.len() - 1;
         let (stored, plan) = (&self.archive.branches[place], &self.plans[place]);
         let branch = &mut self.player.branches[place];
-        let is_scripted = place == 0 && branch.program.progress().0 < self.archive.steps_done;
+        let lacks_steps =
+            |branch: &Branch| place == 0 && branch.program.progress().0 < self.archive.steps_done;
+        if lacks_steps(branch) && branch.frontier.cursor.moves >= stored.moves {
+            // A lesson's set-up ends without a move. A whole move would also carry out the lesson's first command.
+            branch.program.want(&branch.frontier);
+        }
+        let is_scripted = lacks_steps(branch);
         let command = plan.commands.get(self.next).filter(|_| !is_scripted);
         let is_there = !is_scripted
             && command.is_none()

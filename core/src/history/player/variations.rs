@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::super::act::Origin;
 use super::super::branch::{Branch, Moved};
-use super::{MAX_BRANCHES, Player, RunError};
+use super::{MAX_BRANCHES, Player, Position, RunError};
 use crate::script::{Command, EndpointRef, Header, Protocol, execute};
 use crate::time::Time;
 
@@ -64,6 +64,18 @@ pub(super) struct Undone {
     pub(super) from: usize,
     pub(super) to: usize,
     commands: usize,
+    /// The reader's places before and after it. An archive does not keep them.
+    #[serde(skip)]
+    places: Option<(Position, Position)>,
+}
+
+impl Undone {
+    pub(super) fn without_places(&self) -> Self {
+        Self {
+            places: None,
+            ..*self
+        }
+    }
 }
 
 /// Whether two headers give the same cluster, whichever release has recorded them.
@@ -128,8 +140,19 @@ impl Player {
     /// Returns to the branch that the latest [`Self::undo`] has left, at the same instant. Returns whether there is one.
     pub fn redo(&mut self) -> bool {
         let can_redo = self.can_redo();
-        let undone = self.undone.pop_if(|_| can_redo);
-        undone.inspect(|undone| self.join(undone.from)).is_some()
+        let Some(undone) = self.undone.pop_if(|_| can_redo) else {
+            return false;
+        };
+        match undone.places {
+            // Several moves may share an instant, and a script's pause may have kept the undo from reaching that instant.
+            Some((before, after)) if after == self.position() => {
+                self.current = undone.from;
+                self.go_live();
+                self.go_to(before);
+            }
+            _ => self.join(undone.from),
+        }
+        true
     }
 
     /// Goes to this instant on another branch, which grows if it is shorter.
@@ -150,7 +173,7 @@ impl Player {
     /// Goes to the run of this branch's script without the act at `place`, at the same instant. The old branch is
     /// kept. Returns a sentence for each later command that is refused now.
     pub fn undo(&mut self, place: usize) -> Result<Vec<String>, RunError> {
-        let (from, continues) = (self.current, self.can_redo());
+        let (from, before, continues) = (self.current, self.position(), self.can_redo());
         let refused = self.leave_out(place)?;
         if !continues {
             self.undone.clear();
@@ -159,6 +182,7 @@ impl Player {
             from,
             to: self.current,
             commands: self.commands().len(),
+            places: Some((before, self.position())),
         });
         Ok(refused)
     }

@@ -119,3 +119,29 @@ fn both_candidates_of_aligned_timers_stay_in_the_story() {
     let both = |row: &String| row.starts_with("S1 and S4 stand for election in term 1");
     assert!(rows.iter().any(both), "{rows:#?}");
 }
+
+#[test]
+fn a_lesson_that_stands_before_its_first_words_is_restored_without_its_first_command() {
+    let script = "until leader\nsay \"Next, S1 crashes.\"\ncrash S1\npause \"It is down.\"";
+    let mut player = Player::open(script).unwrap();
+    crate::figure::reach(&mut player, script, "").unwrap();
+    assert!(player.now() > Time::ZERO);
+    assert!(restored(&player).commands().is_empty());
+}
+
+#[test]
+fn redo_returns_to_the_very_place_of_the_undo() {
+    // The timer that `timeout` moves runs out at the same instant, but has not run out yet.
+    let mut timed_out = played("seed 5", "wait 600ms; timeout S3");
+    // The undo leads to the script's branch, which stands at its pause.
+    let mut lesson = played("wait 200ms\npause \"Crash a server.\"\ncrash S1", "");
+    lesson.advance(Duration::from_millis(300));
+    lesson.run("crash S2").unwrap();
+    lesson.advance(Duration::from_millis(300));
+    for player in [&mut timed_out, &mut lesson] {
+        let before = (player.position(), digest_of(player.world()));
+        player.undo(player.last_undoable().unwrap()).unwrap();
+        assert!(player.redo());
+        assert_eq!((player.position(), digest_of(player.world())), before);
+    }
+}
