@@ -9,7 +9,7 @@ use yew::html::Scope;
 use yew::platform::{spawn_local, time::sleep};
 
 use super::root::{App, Msg};
-use super::shell::Shell;
+use super::shell::{Shell, dispatch};
 use crate::FULL;
 use crate::browser::frames::{Frames, millis};
 use crate::browser::storage::Store;
@@ -22,6 +22,7 @@ use crate::state::scenarios::Scenario;
 impl Shell {
     pub(super) fn carry_out(&self, effect: Effect, frames: &Frames, app: &Scope<App>) {
         let on = || app.callback(Msg::Do);
+        let ask = |name, detail: &JsValue| dispatch(&self.root, name, detail);
         // The attributes have valid names, so setting them does not fail.
         match effect {
             Effect::Frame => frames.ask(),
@@ -56,21 +57,21 @@ impl Shell {
             Effect::Copy(script) => copy(script, self.root.clone(), on()),
             Effect::Fetch(scenario) => scenario.fetch(&self.host, on()),
             Effect::Address { file, protocol } => {
-                self.ask("scenario", &Array::of2(&file.into(), &protocol.into()));
+                ask("scenario", &Array::of2(&file.into(), &protocol.into()));
             }
             Effect::Stamp {
                 stamp,
                 has_left_address,
             } => {
                 let id = stamp.id.map_or(JsValue::NULL, JsValue::from);
-                self.ask(
+                ask(
                     "stamp",
                     &Array::of3(&stamp.slot.into(), &id, &has_left_address.into()),
                 );
             }
-            Effect::ChooseFile => self.ask("choose-file", &JsValue::NULL),
+            Effect::ChooseFile => ask("choose-file", &JsValue::NULL),
             Effect::SaveFile { name, text } => {
-                self.ask("save-file", &Array::of2(&name.into(), &text.into()));
+                ask("save-file", &Array::of2(&name.into(), &text.into()));
             }
         }
     }

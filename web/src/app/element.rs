@@ -138,25 +138,30 @@ fn wrong_number(expected: &str, found: f64) -> JsError {
     JsError::new(&String::from(text.concat(&found.into())))
 }
 
+impl Handle {
+    /// Changes the run, and has the page draw it.
+    pub(super) fn change<T>(&self, change: impl FnOnce(&mut Model) -> T) -> T {
+        let result = change(&mut self.shell.model.borrow_mut());
+        self.shell.changed();
+        result
+    }
+}
+
 #[wasm_bindgen]
 impl Handle {
     /// Runs a line of the command language; gives back what was done, in its canonical form.
     pub fn run(&self, line: &str) -> Result<String, JsError> {
-        let outcome = self.shell.model.borrow_mut().run(line);
-        self.shell.changed();
-        outcome.map_err(|complaint| JsError::new(&complaint.text))
+        self.change(|model| model.run(line))
+            .map_err(|complaint| JsError::new(&complaint.text))
     }
 
     /// Does what a link in the text around a figure says; gives back what was done.
     pub fn act(&self, line: &str) -> Result<String, JsError> {
         let start = self.shell.start.borrow().clone();
-        let outcome = if crate::FULL && line.trim() == "find disaster" {
-            let mut model = self.shell.model.borrow_mut();
-            disaster::start(&mut model, None).map(|()| String::new())
-        } else {
-            self.shell.model.borrow_mut().follow_link(line, &start)
-        };
-        self.shell.changed();
+        let outcome = self.change(|model| match line.trim() {
+            "find disaster" if crate::FULL => disaster::start(model, None).map(|()| String::new()),
+            _ => model.follow_link(line, &start),
+        });
         outcome.map_err(|complaint| JsError::new(&complaint.text))
     }
 
@@ -165,13 +170,8 @@ impl Handle {
     pub fn direct_link(&self, line: &str) -> Result<String, JsError> {
         let start = self.shell.start.borrow().clone();
         let subject = self.shell.host.get_attribute("subject").unwrap_or_default();
-        let outcome = self
-            .shell
-            .model
-            .borrow_mut()
-            .direct_link(line, &start, &subject);
-        self.shell.changed();
-        outcome.map_err(|complaint| JsError::new(&complaint.text))
+        self.change(|model| model.direct_link(line, &start, &subject))
+            .map_err(|complaint| JsError::new(&complaint.text))
     }
 
     /// Runs the lines of a question at once. Nothing is drawn before [`Self::explain`].
@@ -186,15 +186,13 @@ impl Handle {
 
     /// Plays the rehearsed run as the steps that lead to the condition `evidence`.
     pub fn explain(&self, evidence: &str, reason: &str) {
-        self.shell.model.borrow_mut().explain(evidence, reason);
-        self.shell.changed();
+        self.change(|model| model.explain(evidence, reason));
     }
 
     /// Stops at one of the steps, counted from 0.
     #[wasm_bindgen(js_name = goToStep)]
     pub fn go_to_step(&self, step: usize) {
-        self.shell.model.borrow_mut().go_to_step(step);
-        self.shell.changed();
+        self.change(|model| model.go_to_step(step));
     }
 
     /// Whether a condition holds now; throws when it cannot be read.
@@ -264,21 +262,19 @@ impl Handle {
 
     /// Shows the run as its reader met it while the page is being printed.
     pub fn print(&self, prints: bool) {
-        self.shell.model.borrow_mut().print(prints);
-        self.shell.changed();
+        self.change(|model| model.print(prints));
     }
 
     /// Starts over with other settings. What is wrong with them is said, and the run goes on.
     pub fn restart(&self, script: &str, settings: Vec<String>, start: String) {
         let attributes = pairs(settings);
-        let mut model = self.shell.model.borrow_mut();
-        if model.load(script, &attributes).is_ok() {
-            model.begin_at(&start);
-            self.shell.attributes.replace(attributes);
-            self.shell.start.replace(start);
-        }
-        drop(model);
-        self.shell.changed();
+        self.change(|model| {
+            if model.load(script, &attributes).is_ok() {
+                model.begin_at(&start);
+                self.shell.attributes.replace(attributes);
+                self.shell.start.replace(start);
+            }
+        });
     }
 
     /// The cluster at this instant, as the command-line tool prints it.
@@ -290,20 +286,17 @@ impl Handle {
 
     /// Lets time run by itself, unless the script waits for its reader.
     pub fn begin(&self) {
-        self.shell.model.borrow_mut().begin();
-        self.shell.changed();
+        self.change(Model::begin);
     }
 
     /// Lets time run.
     pub fn play(&self) {
-        self.shell.model.borrow_mut().play();
-        self.shell.changed();
+        self.change(Model::play);
     }
 
     /// Stops time.
     pub fn pause(&self) {
-        self.shell.model.borrow_mut().pause();
-        self.shell.changed();
+        self.change(Model::pause);
     }
 
     /// Whether time runs.
@@ -319,8 +312,7 @@ impl Handle {
     /// Goes to an instant, in milliseconds.
     pub fn seek(&self, ms: f64) -> Result<(), JsError> {
         let to = Time::ZERO + span(ms)?;
-        self.shell.model.borrow_mut().seek(to);
-        self.shell.changed();
+        self.change(|model| model.seek(to));
         Ok(())
     }
 
@@ -333,8 +325,7 @@ impl Handle {
             Speed::from_factor(factor)
         };
         let speed = speed.ok_or_else(|| wrong_number("a speed above 0", factor))?;
-        self.shell.model.borrow_mut().set_speed(speed);
-        self.shell.changed();
+        self.change(|model| model.set_speed(speed));
         Ok(())
     }
 
@@ -368,27 +359,20 @@ impl Handle {
 
     /// Starts over with another script; throws, and changes nothing, when it is of no use.
     pub fn load(&self, script: &str) -> Result<(), JsError> {
-        let loaded = self
-            .shell
-            .model
-            .borrow_mut()
-            .load(script, &self.shell.attributes.borrow());
-        self.shell.changed();
-        loaded.map_err(|notice| thrown(&notice))
+        self.change(|model| model.load(script, &self.shell.attributes.borrow()))
+            .map_err(|notice| thrown(&notice))
     }
 
     /// Starts over with the run of a shared link.
     #[wasm_bindgen(js_name = loadFragment)]
     pub fn load_fragment(&self, fragment: &str) -> Result<(), JsError> {
-        let loaded = self.shell.model.borrow_mut().load_fragment(fragment);
-        self.shell.changed();
-        loaded.map_err(|notice| thrown(&notice))
+        self.change(|model| model.load_fragment(fragment))
+            .map_err(|notice| thrown(&notice))
     }
 
     /// Watches the run beside its twin under the other protocol, or alone.
     pub fn compare(&self, compared: bool) {
-        self.shell.model.borrow_mut().compare(compared);
-        self.shell.changed();
+        self.change(|model| model.compare(compared));
     }
 
     /// Whether it is.
@@ -398,11 +382,7 @@ impl Handle {
 
     /// Shows a message above the cluster.
     pub fn notify(&self, title: &str, text: &str) {
-        self.shell.model.borrow_mut().notify(Notice {
-            title: title.to_owned(),
-            errors: vec![text.to_owned()],
-        });
-        self.shell.changed();
+        self.change(|model| model.warn(title, text));
     }
 
     /// The current branch as a script.

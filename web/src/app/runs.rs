@@ -18,9 +18,7 @@ impl Handle {
     #[wasm_bindgen(js_name = resumeRun)]
     pub fn resume_run(&self, slot: String, id: Option<String>, needs_source: bool) -> bool {
         let stamp = Stamp { slot, id };
-        let is_found = self.shell.model.borrow_mut().resume(stamp, needs_source);
-        self.shell.changed();
-        is_found
+        self.change(|model| model.resume(stamp, needs_source))
     }
 
     /// Continues the run of [`Self::checkpoint`], or says why it cannot.
@@ -50,14 +48,12 @@ impl Handle {
     /// Opens the text of a file, or says what is wrong with it.
     #[wasm_bindgen(js_name = openFile)]
     pub fn open_file(&self, name: &str, text: &str) {
-        self.shell.model.borrow_mut().open_file(name, text);
-        self.shell.changed();
+        self.change(|model| model.open_file(name, text));
     }
 
     /// Says why a file has no text.
     #[wasm_bindgen(js_name = refuseFile)]
     pub fn refuse_file(&self, name: &str, why: String) {
-        self.shell.model.borrow_mut().refuse_file(name, vec![why]);
-        self.shell.changed();
+        self.change(|model| model.refuse_file(name, vec![why]));
     }
 }

@@ -57,12 +57,7 @@ impl Shell {
             // Setting a property of a plain object does not fail.
             let _ = Reflect::set(&object, &(*key).into(), value);
         }
-        let options = CustomEventInit::new();
-        options.set_bubbles(true);
-        options.set_detail(&object);
-        if let Ok(event) = CustomEvent::new_with_event_init_dict(name, &options) {
-            let _ = self.host.dispatch_event(&event);
-        }
+        dispatch(&self.host, name, &object);
     }
 
     /// Has the element fill the screen, or stand in its page again. Phones and some frames have no full
@@ -136,16 +131,6 @@ impl Shell {
         pane::pane_query(separator, &show, model.player())
     }
 
-    /// Asks the element's script for something that only it can do. The host page does not hear of it.
-    pub(crate) fn ask(&self, name: &str, detail: &JsValue) {
-        let options = CustomEventInit::new();
-        options.set_bubbles(true);
-        options.set_detail(detail);
-        if let Ok(event) = CustomEvent::new_with_event_init_dict(name, &options) {
-            let _ = self.root.dispatch_event(&event);
-        }
-    }
-
     /// Tells the element that a picture stands: the first one, or one of the numbered steps.
     pub fn drawn(&self) {
         if let Ok(event) = Event::new("drawn") {
@@ -162,6 +147,16 @@ impl Shell {
     /// Lets the component draw what was changed.
     pub fn changed(&self) {
         self.tell(Msg::Poked);
+    }
+}
+
+/// Sends an event that bubbles. From within the shadow root, only the element's own script hears it.
+pub(super) fn dispatch(target: &HtmlElement, name: &str, detail: &JsValue) {
+    let options = CustomEventInit::new();
+    options.set_bubbles(true);
+    options.set_detail(detail);
+    if let Ok(event) = CustomEvent::new_with_event_init_dict(name, &options) {
+        let _ = target.dispatch_event(&event);
     }
 }
 

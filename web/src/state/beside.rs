@@ -452,10 +452,10 @@ pub(crate) fn open_or_close(beside: &mut Option<Box<Beside>>, model: &mut Model)
         Err(error) => {
             *beside = None;
             model.compare(false);
-            model.notify(Notice {
-                title: "There is no such cluster under the other protocol.".to_owned(),
-                errors: vec![error.to_string()],
-            });
+            model.warn(
+                "There is no such cluster under the other protocol.",
+                &error.to_string(),
+            );
         }
     }
     beside.is_some()

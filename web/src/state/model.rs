@@ -386,6 +386,12 @@ impl Model {
         }
     }
 
+    /// Shows a notice with one reason.
+    pub(crate) fn warn(&mut self, title: &str, why: &str) {
+        let (title, errors) = (title.to_owned(), vec![why.to_owned()]);
+        self.notify(Notice { title, errors });
+    }
+
     /// Puts all notices away.
     pub fn dismiss(&mut self) {
         self.notices.clear();

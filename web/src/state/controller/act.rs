@@ -5,7 +5,6 @@ use std::rc::Rc;
 use quorumscope_core::explain::Weight;
 use quorumscope_core::history::MarkKind;
 use quorumscope_core::ids::EventId;
-use quorumscope_core::script::Protocol;
 use quorumscope_core::spec::Ability;
 
 use super::{Controller, Effect, Host, Pictures};
@@ -15,13 +14,11 @@ use crate::input::intent::{Intent, Target};
 use crate::menus::members::Members;
 use crate::menus::{cluster, offers, sessions};
 use crate::state::action::{Action, Favourite, Tab};
-use crate::state::crossing;
 use crate::state::desk::{Closed, Dialog, Menu, Refusal};
 use crate::state::draft::Draft;
 use crate::state::given::StartingState;
-use crate::state::model::{Model, Notice};
+use crate::state::model::Model;
 use crate::state::pane::Pane;
-use crate::state::scenarios::{self, PLAIN};
 
 impl<P: Pictures> Controller<P> {
     /// Does what is asked.
@@ -30,26 +27,16 @@ impl<P: Pictures> Controller<P> {
             self.desk.refused = None;
         }
         match action {
-            _ if model.forbids(&action) => model.notify(Notice {
-                title: "A live run cannot branch or start over.".to_owned(),
-                errors: vec!["Open Share, and try that on the copy behind its link.".to_owned()],
-            }),
+            _ if model.forbids(&action) => model.warn(
+                "A live run cannot branch or start over.",
+                "Open Share, and try that on the copy behind its link.",
+            ),
             Action::Toggle | Action::Step | Action::NextTurn if self.snapshot.asks() => {
                 model.pause();
             }
             Action::Complete | Action::Tall(_) => {}
             Action::Runs(request) if FULL => self.handle_request(model, request),
             Action::Inside(wish) => self.inside.wish = Some(wish),
-            Action::Follow(..)
-            | Action::FollowNode(_)
-            | Action::Undo(_)
-            | Action::Set(..)
-            | Action::Vary(_)
-            | Action::CompareWith(_) => {
-                if FULL {
-                    self.explore(model, action);
-                }
-            }
             Action::Intent(intent) => self.follow_in(model, intent, false),
             // The comparison of two protocols times a client's write.
             Action::Do(Favourite::Write) if self.offers_request(host) && !model.is_compared() => {
@@ -99,26 +86,7 @@ impl<P: Pictures> Controller<P> {
                 self.edit_logs(model, edits);
             }
             Action::Why(event) => self.explain(model, event),
-            Action::Show(_)
-            | Action::Face(_)
-            | Action::Drawer
-            | Action::Tree(_)
-            | Action::Light(_)
-            | Action::Filter(_)
-            | Action::Console
-            | Action::ShowConsole
-            | Action::Help
-            | Action::Share
-            | Action::Scenarios
-            | Action::Members(_)
-            | Action::Settings(_)
-            | Action::Refuse(_)
-            | Action::Pane(_)
-            | Action::ShowClients(_)
-            | Action::Legend
-            | Action::EveryEvent
-            | Action::LogWindow(_) => self.lay(model, action),
-            _ => self.move_in_time(model, host, action),
+            _ => self.lay(model, host, action),
         }
     }
 
@@ -130,9 +98,7 @@ impl<P: Pictures> Controller<P> {
     }
 
     fn show_side(&mut self, of_twin: bool) {
-        self.desk.of_twin = of_twin;
-        self.desk.selected = None;
-        self.desk.why = None;
+        (self.desk.of_twin, self.desk.selected, self.desk.why) = (of_twin, None, None);
         self.following.clear();
         if self.desk.tab == Tab::Compare {
             self.desk.tab = Tab::Story;
@@ -158,7 +124,7 @@ impl<P: Pictures> Controller<P> {
     }
 
     /// Steps along the path if the run stands at one of its steps, and else through the run.
-    fn move_in_time(&mut self, model: &mut Model, host: &impl Host, action: Action) {
+    pub(super) fn move_in_time(&mut self, model: &mut Model, host: &impl Host, action: Action) {
         let step = model.performance().and_then(|performance| match action {
             Action::Step => Some(performance.step + 1),
             Action::StepBack => Some(performance.step.saturating_sub(1)),
@@ -183,8 +149,8 @@ impl<P: Pictures> Controller<P> {
         }
     }
 
-    /// Lays something on the desk.
-    fn lay(&mut self, model: &mut Model, action: Action) {
+    /// Lays something on the desk, or passes the action on.
+    fn lay(&mut self, model: &mut Model, host: &impl Host, action: Action) {
         let desk = &mut self.desk;
         match action {
             Action::Show(tab) => {
@@ -245,7 +211,8 @@ impl<P: Pictures> Controller<P> {
                 self.following.step = None;
             }
             Action::LogWindow(window) => desk.log = window,
-            _ => {}
+            _ if FULL => self.explore(model, host, action),
+            _ => self.move_in_time(model, host, action),
         }
     }
 
@@ -259,12 +226,10 @@ impl<P: Pictures> Controller<P> {
             }
             Intent::Run(_) if model.other_branch().is_some() && (of_twin || self.desk.of_twin) => {
                 (self.desk.menu, self.desk.of_twin, self.desk.selected) = (None, false, None);
-                return model.notify(Notice {
-                    title: "Your actions go to the current branch.".to_owned(),
-                    errors: vec![
-                        "To act on the other branch, click its name below the time bar.".to_owned(),
-                    ],
-                });
+                return model.warn(
+                    "Your actions go to the current branch.",
+                    "To act on the other branch, click its name below the time bar.",
+                );
             }
             _ => {}
         }
@@ -382,23 +347,18 @@ impl<P: Pictures> Controller<P> {
             Err(reason) => Some(reason),
         };
         if let Some(reason) = refusal {
-            model.notify(Notice {
-                title: "The request was not made.".to_owned(),
-                errors: vec![reason],
-            });
+            model.warn("The request was not made.", &reason);
         }
     }
 
     fn favour(&mut self, model: &mut Model, favourite: Favourite) {
-        if let Some(errors) = offers::has_no_meaning(&self.view, favourite) {
+        if let Some(why) = offers::has_no_meaning(&self.view, favourite) {
             let title = if offers::is_system(&self.view) {
                 "This key does nothing here."
             } else {
                 "These servers have no election timers to move."
-            }
-            .to_owned();
-            let errors = vec![errors.to_owned()];
-            return model.notify(Notice { title, errors });
+            };
+            return model.warn(title, why);
         }
         let lines = if model.is_compared() {
             offers::favourite_of_both(&self.view, favourite)
@@ -439,108 +399,6 @@ impl<P: Pictures> Controller<P> {
             Closed::Paper => {}
         }
     }
-
-    /// Watches both protocols, or one.
-    fn put_beside(&mut self, model: &mut Model, beside: bool) {
-        if beside && !offers::has_znodes(&self.view) {
-            self.load(model, "", Some(PLAIN));
-        }
-        model.compare(beside);
-        self.desk.compare(!beside, beside);
-    }
-
-    /// Starts over under another protocol; what means nothing there is said. Of two that were
-    /// watched side by side, that one goes on alone.
-    fn cross(&mut self, model: &mut Model, protocol: Protocol) {
-        if self.cross_with_work(model, protocol) {
-            return;
-        }
-        let current = self.view.protocol;
-        // Only Raft and Zab share their operations and numbers of servers.
-        if protocol != current && !(protocol.has(Ability::Znodes) && current.has(Ability::Znodes)) {
-            model.compare(false);
-            self.load(model, &format!("protocol {protocol}\n"), Some(PLAIN));
-            self.desk.tab = Tab::Story;
-            return;
-        }
-        if let Some(beside) = self.beside.take_if(|_| model.is_compared()) {
-            self.put_beside(model, false);
-            if model.player().world().settings().protocol != protocol {
-                model.adopt(beside.into_twin());
-                self.desk.selected = None;
-                self.desk.why = None;
-            }
-            return;
-        }
-        if model.player().world().settings().protocol == protocol
-            || self.cross_scenario(model, protocol)
-        {
-            return;
-        }
-        let crossing = crossing::under(protocol, &model.script());
-        let plain = (!crossing.acts).then_some(PLAIN);
-        let pane = self.desk.pane;
-        if self.load(model, &crossing.script, plain) && !crossing.left.is_empty() {
-            let name = protocol.title();
-            model.notify(Notice {
-                title: format!("These lines do not carry over to {name}."),
-                errors: crossing.left,
-            });
-        }
-        self.desk.pane = pane;
-    }
-
-    /// Starts over with a script of the page, under the reader's protocol if the script holds there.
-    fn load_titled(&mut self, model: &mut Model, script: &str, title: &'static str) {
-        let kept = FULL
-            .then(|| scenarios::script_under(self.view.protocol, title, script))
-            .flatten();
-        if self.load(model, kept.as_deref().unwrap_or(script), Some(title)) && FULL {
-            self.show_address(model, title);
-        }
-    }
-
-    /// Starts over with a script. Whether it is of use: what is wrong with it is said by a notice.
-    pub(super) fn load(
-        &mut self,
-        model: &mut Model,
-        script: &str,
-        scenario: Option<&'static str>,
-    ) -> bool {
-        let renewed = FULL.then(|| model.without_inherited(script));
-        if model
-            .load(renewed.as_deref().unwrap_or(script), &[])
-            .is_err()
-        {
-            return false;
-        }
-        model.begin_at("");
-        self.clear_desk(model, scenario);
-        model.begin();
-        true
-    }
-
-    /// Puts away what lay open for the run before this one.
-    pub(super) fn clear_desk(&mut self, model: &mut Model, scenario: Option<&'static str>) {
-        self.desk.scenario = scenario;
-        self.desk.dialog = None;
-        // Other settings keep typed logs in sight. After a scenario, they return when the editor opens again.
-        let edits = self.desk.editing.take().is_some() && self.typed_logs.borrow().is_some();
-        if FULL && edits && scenario == Some(PLAIN) {
-            self.edit_logs(model, true);
-        }
-        self.desk.selected = None;
-        self.desk.why = None;
-        self.desk.menu = None;
-        self.desk.log.follow = true;
-        self.desk.tree_of = None;
-        if FULL {
-            self.stage_scenario(model);
-        }
-        if self.desk.tab == Tab::Inspect {
-            self.desk.tab = Tab::Story;
-        }
-    }
 }
 
 /// Moves within the run.
@@ -559,46 +417,20 @@ fn travel(model: &mut Model, host: &impl Host, action: Action) {
         }
         _ => model.pause(),
     }
+    let (player, now) = (model.player(), model.player().now());
+    let notes = player.tape().marks.iter();
+    let mut notes = notes.filter_map(|mark| (mark.kind == MarkKind::Note).then_some(mark.at));
     match action {
-        Action::Step => model.player_mut().step(),
-        Action::StepBack => model.player_mut().step_back(),
-        Action::NextTurn => model.player_mut().next_turn(),
-        Action::PreviousTurn => model.player_mut().previous_turn(),
-        Action::NextNote => next_note(model),
-        Action::PreviousNote => previous_note(model),
-        _ => false,
-    };
-}
-
-/// To the next part of a lesson. A reader who has gone back sees again what led to it.
-fn next_note(model: &mut Model) -> bool {
-    let player = model.player();
-    let now = player.now();
-    let next = player
-        .tape()
-        .marks
-        .iter()
-        .find(|mark| mark.kind == MarkKind::Note && mark.at > now)
-        .map(|mark| mark.at);
-    match next {
-        Some(at) => model.play_until(at),
-        None => model.pass_over(),
+        Action::Step => _ = model.player_mut().step(),
+        Action::StepBack => _ = model.player_mut().step_back(),
+        Action::NextTurn => _ = model.player_mut().next_turn(),
+        Action::PreviousTurn => _ = model.player_mut().previous_turn(),
+        // A reader who has gone back sees again what led to the next part of a lesson.
+        Action::NextNote => match notes.find(|at| *at > now) {
+            Some(at) => model.play_until(at),
+            None => model.pass_over(),
+        },
+        Action::PreviousNote if let Some(at) = notes.rfind(|at| *at < now) => model.seek(at),
+        _ => {}
     }
-    true
-}
-
-/// To the previous step of a lesson.
-fn previous_note(model: &mut Model) -> bool {
-    let player = model.player();
-    let now = player.now();
-    let previous = player
-        .tape()
-        .marks
-        .iter()
-        .rev()
-        .find(|mark| mark.kind == MarkKind::Note && mark.at < now)
-        .map(|mark| mark.at);
-    let Some(at) = previous else { return false };
-    model.seek(at);
-    true
 }

@@ -1,22 +1,18 @@
 //! The laboratory's ways to explore a run: following a path, undo, other settings, and comparing branches.
 
 use quorumscope_core::history::Player;
-use quorumscope_core::script::Protocol;
 use quorumscope_core::view::Subject;
 
-use super::{Controller, Pictures};
+use super::{Controller, Host, Pictures};
 use crate::input::face::Face;
 use crate::input::intent::Target;
-use crate::menus::examples;
 use crate::state::action::{Action, Tab};
 use crate::state::draft::Draft;
 use crate::state::following::latest_about;
-use crate::state::model::{Model, Notice};
-use crate::state::playback::Speed;
-use crate::state::scenarios::{self, PLAIN};
+use crate::state::model::Model;
 
 impl<P: Pictures> Controller<P> {
-    pub(super) fn explore(&mut self, model: &mut Model, action: Action) {
+    pub(super) fn explore(&mut self, model: &mut Model, host: &impl Host, action: Action) {
         match action {
             Action::Follow(subject, event) => {
                 self.pick(model, Some(subject));
@@ -33,15 +29,13 @@ impl<P: Pictures> Controller<P> {
                 if let ("servers", Ok(wanted)) = (name, value.parse::<u16>()) {
                     added = model.player().world().servers() - model.player().header().servers;
                     if wanted <= added {
-                        return model.notify(Notice {
-                            title: format!(
+                        return model.warn(
+                            &format!(
                                 "With the servers that you have added, this run needs at least {}.",
                                 added + 1
                             ),
-                            errors: vec![
-                                "Undo the adding of a server first, or start again.".to_owned(),
-                            ],
-                        });
+                            "Undo the adding of a server first, or start again.",
+                        );
                     }
                     value = (wanted - added).to_string();
                 }
@@ -65,7 +59,7 @@ impl<P: Pictures> Controller<P> {
                 model.compare_with(branch);
                 (self.desk.tab, self.desk.drawer, self.desk.of_twin) = (Tab::Compare, true, false);
             }
-            _ => {}
+            _ => self.move_in_time(model, host, action),
         }
     }
 
@@ -110,70 +104,5 @@ impl<P: Pictures> Controller<P> {
             model.seek(step.time);
             (self.following.step, self.following.is_picked) = (Some(place), true);
         }
-    }
-
-    /// Starts a new run with an example's scene. The settings stay, unless the example is about another system.
-    pub(super) fn start_example(&mut self, model: &mut Model, name: &str) {
-        let Some(example) = examples::named(name) else {
-            return;
-        };
-        let settings = Draft::of(&model.script());
-        let header = match example.protocol(settings.protocol) {
-            same if same == settings.protocol => model.without_inherited(&settings.script()),
-            other => format!("protocol {other}\n"),
-        };
-        let scene = Player::open(&header)
-            .map_err(|errors| errors.to_string())
-            .and_then(|mut player| example.set_scene(&mut player).map(|()| player));
-        let pane = self.desk.pane;
-        self.desk.dialog = None;
-        match scene {
-            Ok(player) => {
-                if self.load(model, &header, Some(PLAIN)) {
-                    model.show_example(player);
-                    model.compare(false);
-                    (self.desk.pane, self.desk.tab) = (pane, Tab::Story);
-                    self.desk.shows_clients = example.shows_clients;
-                    self.set_slowdown(model, example.slowdown);
-                    self.show_address(model, PLAIN);
-                }
-            }
-            Err(reason) => model.notify(Notice {
-                title: format!("“{name}” cannot be set up with these settings."),
-                errors: vec![reason],
-            }),
-        }
-    }
-
-    /// Starts the running scenario again under another protocol, with its guided steps. Returns whether it holds there.
-    pub(super) fn cross_scenario(&mut self, model: &mut Model, protocol: Protocol) -> bool {
-        let (title, layout) = (
-            self.desk.scenario,
-            (self.desk.pane, self.desk.shows_clients),
-        );
-        let script =
-            title.and_then(|title| scenarios::script_under(protocol, title, model.source()));
-        let is_loaded = script.is_some_and(|script| self.load(model, &script, title));
-        (self.desk.pane, self.desk.shows_clients) = layout;
-        is_loaded
-    }
-
-    /// Shows the view and the picture, and sets the speed that the running scenario asks for.
-    pub(super) fn stage_scenario(&mut self, model: &mut Model) {
-        let scenario = self.desk.scenario.and_then(scenarios::titled);
-        if let Some(scenario) = scenario {
-            self.desk.shows_clients = scenario.shows_clients;
-        }
-        self.desk.pane = scenario.and_then(|scenario| scenario.pane);
-        self.set_slowdown(model, scenario.and_then(|scenario| scenario.slowdown));
-    }
-
-    fn set_slowdown(&mut self, model: &mut Model, slowdown: Option<u16>) {
-        let speed = slowdown.and_then(|times| Speed::from_factor(1.0 / f64::from(times)));
-        match speed {
-            Some(speed) => model.set_speed(speed),
-            None => model.playback.adapts |= self.has_scenario_speed,
-        }
-        self.has_scenario_speed = speed.is_some();
     }
 }

@@ -19,7 +19,7 @@ use crate::menus::split::Sides;
 use crate::menus::{cluster, examples, offers};
 use crate::state::action::Tab;
 use crate::state::desk::{Dialog, Menu};
-use crate::state::model::{Model, Notice};
+use crate::state::model::Model;
 use crate::state::pane::{CLIENTS, Pane};
 use crate::state::sharing::Sharing;
 use crate::state::snapshot::Snapshot;
@@ -67,10 +67,10 @@ impl<P: Pictures> Controller<P> {
             Some(word) if Pane::named(word).is_none_or(|pane| !self.tabs.contains(&pane)) => {
                 let tabs = self.tabs.iter().map(|pane| pane.word());
                 let words: Vec<_> = tabs.chain(clients).collect();
-                model.notify(Notice {
-                    title: format!("This system has no pane “{word}”."),
-                    errors: vec![format!("Choose one of these: {}.", words.join(", "))],
-                });
+                model.warn(
+                    &format!("This system has no pane “{word}”."),
+                    &format!("Choose one of these: {}.", words.join(", ")),
+                );
             }
             _ => (self.desk.pane, self.desk.shows_clients) = (None, false),
         }

@@ -9,6 +9,7 @@ mod explore;
 mod frame;
 mod inside;
 mod laboratory;
+mod open;
 mod refresh;
 mod runs;
 mod search;

@@ -6,7 +6,7 @@ use quorumscope_core::script::Protocol;
 
 use super::{Controller, Effect, Host, Pictures};
 use crate::state::action::{Request, Tab, Timer};
-use crate::state::library::{Entry, Stamp, is_same_system};
+use crate::state::library::{Entry, Stamp};
 use crate::state::model::Model;
 use crate::state::pane::{CLIENTS, Pane};
 use crate::state::scenarios;
@@ -178,26 +178,5 @@ impl<P: Pictures> Controller<P> {
                 DELAY_MS.max(DELAY_PER_COST * self.storing.cost),
             );
         }
-    }
-
-    /// Goes to another protocol without losing the reader's work. Returns false if there is none to keep or to return to.
-    pub(super) fn cross_with_work(&mut self, model: &mut Model, protocol: Protocol) -> bool {
-        let current = self.view.protocol;
-        if !is_same_system(current, protocol) {
-            return model.return_to_system(protocol);
-        }
-        if current == protocol || !model.has_work() {
-            return false;
-        }
-        (self.desk.selected, self.desk.why) = (None, None);
-        match self.beside.take_if(|_| model.is_compared()) {
-            Some(beside) => {
-                model.compare(false);
-                self.desk.compare(true, false);
-                model.graft(beside.into_twin());
-            }
-            None => model.cross(protocol),
-        }
-        true
     }
 }

@@ -5,7 +5,7 @@ use crate::input::face::Face;
 use crate::state::action::{Action, Timer};
 use crate::state::desk::Dialog;
 use crate::state::disaster::{self, Wish};
-use crate::state::model::{Model, Notice};
+use crate::state::model::Model;
 use crate::state::what_if::WhatIf;
 
 /// How often the reader is told how far the search is, in milliseconds.
@@ -68,10 +68,7 @@ impl<P: Pictures> Controller<P> {
             _ => {}
         }
         if let Err(complaint) = outcome {
-            model.notify(Notice {
-                title: "There is no disaster to be found.".to_owned(),
-                errors: vec![complaint.text],
-            });
+            model.warn("There is no disaster to be found.", &complaint.text);
         }
     }
 }

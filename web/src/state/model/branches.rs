@@ -85,10 +85,10 @@ impl Model {
     /// Goes to the run without the command at `place`, or without the reader's last act.
     pub(crate) fn undo(&mut self, place: Option<usize>) {
         let Some(place) = place.or_else(|| self.player.last_undoable()) else {
-            return self.notify(Notice {
-                title: "There is nothing to undo.".to_owned(),
-                errors: vec!["You have not acted on this branch up to this instant.".to_owned()],
-            });
+            return self.warn(
+                "There is nothing to undo.",
+                "You have not acted on this branch up to this instant.",
+            );
         };
         let outcome = self.player.undo(place);
         self.report("This action cannot be undone.", outcome);
@@ -112,12 +112,10 @@ impl Model {
             self.notices.clear();
             self.before = None;
         } else {
-            self.notify(Notice {
-                title: "There is nothing to redo.".to_owned(),
-                errors: vec![
-                    "Redo takes back an Undo, as long as you have not acted since.".to_owned(),
-                ],
-            });
+            self.warn(
+                "There is nothing to redo.",
+                "Redo takes back an Undo, as long as you have not acted since.",
+            );
         }
     }
 
@@ -166,10 +164,7 @@ impl Model {
     pub(crate) fn vary(&mut self, draft: &Draft) {
         const TITLE: &str = "These settings cannot be used. The run goes on as it was.";
         if let Some(objection) = draft.objection() {
-            return self.notify(Notice {
-                title: TITLE.to_owned(),
-                errors: vec![objection],
-            });
+            return self.warn(TITLE, &objection);
         }
         let old = Draft::of(&self.script());
         let changed = draft

@@ -47,10 +47,7 @@ impl Model {
         for (name, script) in self.companions.scripts.clone() {
             match Companion::open(&name, &script, start) {
                 Ok(companion) => self.companions.met.push(companion),
-                Err(why) => self.notify(Notice {
-                    title: format!("The run “{name}” cannot be used."),
-                    errors: vec![why],
-                }),
+                Err(why) => self.warn(&format!("The run “{name}” cannot be used."), &why),
             }
         }
     }

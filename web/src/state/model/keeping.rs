@@ -7,8 +7,8 @@ use quorumscope_core::history::Player;
 use quorumscope_core::script::{self, Setting, Step};
 use quorumscope_core::time::Time;
 
+use super::Model;
 use super::opening::Opening;
-use super::{Model, Notice};
 use crate::state::draft::{Draft, modernize};
 use crate::state::library::record::{Head, Record, VERSION, Watching};
 use crate::state::library::{Entry, Library, MAX_RUN_BYTES};
@@ -29,13 +29,6 @@ pub(crate) struct Keeping {
     pub(super) opening: Option<Opening>,
     /// Whether a run that was opened is about to take this one's place.
     pub(super) is_replaced: bool,
-}
-
-pub(super) fn notice(title: &str, why: String) -> Notice {
-    Notice {
-        title: title.to_owned(),
-        errors: vec![why],
-    }
 }
 
 impl Model {
@@ -212,8 +205,8 @@ impl Model {
         }
         let trailer = self.record().trailer(&script);
         if trailer.len() > MAX_RUN_BYTES {
-            let why = "All branches together have more than 1 MB.".to_owned();
-            self.notify(notice("The file holds only the current branch.", why));
+            let why = "All branches together have more than 1 MB.";
+            self.warn("The file holds only the current branch.", why);
             return script;
         }
         script + &trailer

@@ -5,7 +5,6 @@
 use quorumscope_core::history::Restorer;
 use quorumscope_core::script::Protocol;
 
-use super::keeping::notice;
 use super::{Model, Notice};
 use crate::browser::clock;
 use crate::state::library::record::{self, Record, Unreadable};
@@ -74,7 +73,7 @@ impl Model {
         let Some(text) = library.find(&stamp) else {
             if stamp.id.is_some() {
                 let why = "The browser has not kept it, or newer runs have taken its place.";
-                self.notify(notice("Your run is no longer stored.", why.to_owned()));
+                self.warn("Your run is no longer stored.", why);
             }
             return false;
         };
@@ -90,8 +89,8 @@ impl Model {
         if let Some(text) = self.library().and_then(|library| library.recent(id)) {
             self.open_stored(record::read(&text), Origin::List(text));
         } else {
-            let why = "Another tab has removed it.".to_owned();
-            self.notify(notice("This run is no longer stored.", why));
+            let why = "Another tab has removed it.";
+            self.warn("This run is no longer stored.", why);
         }
     }
 
@@ -109,10 +108,7 @@ impl Model {
         match record.and_then(Replay::of) {
             Ok(replay) => self.begin_opening(replay, from, None),
             Err(unreadable) => {
-                self.notify(notice(
-                    "The stored run cannot be opened.",
-                    unreadable.reason(),
-                ));
+                self.warn("The stored run cannot be opened.", &unreadable.reason());
                 return false;
             }
         }
@@ -131,7 +127,10 @@ impl Model {
             .map(|record| Replay::of(record?).map_err(|unreadable| unreadable.reason()));
         let lack = match whole {
             Some(Ok(replay)) => return self.begin_opening(replay, Origin::File, None),
-            Some(Err(why)) => Some(notice("The other branches of this file are left out.", why)),
+            Some(Err(why)) => Some(Notice {
+                title: "The other branches of this file are left out.".to_owned(),
+                errors: vec![why],
+            }),
             None => None,
         };
         model.let_undo_recording();

@@ -4,7 +4,7 @@ use quorumscope_core::figure;
 use quorumscope_core::history::Stop;
 use quorumscope_core::time::Time;
 
-use super::{Model, Notice};
+use super::Model;
 
 impl Model {
     /// Lets the run come to the instant at which its reader meets it: see [`figure::reach`]. Where the condition
@@ -36,10 +36,7 @@ impl Model {
     fn begin_here(&mut self, start: &str, outcome: Result<(), String>) {
         if let Err(why) = outcome {
             self.player = self.origin.clone();
-            self.notify(Notice {
-                title: format!("This figure cannot start at “{start}”."),
-                errors: vec![why],
-            });
+            self.warn(&format!("This figure cannot start at “{start}”."), &why);
         }
         figure::show_what_waits(&mut self.player);
         self.origin = self.player.clone();
