@@ -27,6 +27,8 @@ pub use crate::script::Errors as OpenError;
 pub use crate::view::story::record::moments::MAX_KEY_MOMENTS;
 pub use attempt::{Attempt, Ended};
 pub use branch::BranchView;
+#[doc(hidden)]
+pub use cursor::Cursor;
 pub use goal::{Goal, GoalProgress};
 pub use marking::{Paper, TaskMark};
 pub use player::Lens;
