@@ -11,7 +11,7 @@ use super::apart::{self, Groups};
 use super::client_class;
 use super::explain;
 use super::geometry::{Form, Layout, Segment};
-use super::marks::Marks;
+use super::marks::{Mark, Marks};
 use crate::svg::number::num;
 
 /// What is drawn between two ends.
@@ -128,9 +128,14 @@ pub(crate) fn Links(props: &LinksProps) -> Html {
     html! {
         <>
             <g class="links">
-                { for lines.iter().enumerate().filter_map(|(place, line)| {
-                    let segment = props.layout.link(line.link.a, line.link.b)?;
-                    Some(drawn(line, segment, props, &groups, place == 0 && !has_stop))
+                { for lines.iter().enumerate().filter_map(|(place, &line)| {
+                    let LinkView { a, b, .. } = line.link;
+                    let (segment, parted) = (props.layout.link(a, b)?, groups.part(a, b));
+                    let mut mark = props.marks.of_link(a, b);
+                    mark.stop |= place == 0 && !has_stop;
+                    let wall = |is_cut: bool, from, to| (is_cut && !parted).then(|| props.layout.wall(from, to)).flatten();
+                    let walls = [wall(line.link.cut_from_a, a, b), wall(line.link.cut_from_b, b, a)];
+                    Some(html! { <Link key={format!("{a}-{b}")} {line} {segment} {walls} {parted} {mark} /> })
                 }) }
             </g>
             { apart::lines(&groups, &props.layout) }
@@ -171,18 +176,22 @@ fn lines(view: &View) -> Vec<Line> {
     lines
 }
 
-/// One line, with the wide invisible one that a hand finds.
-fn drawn(
-    line: &Line,
+#[derive(Properties, PartialEq)]
+struct LinkProps {
+    line: Line,
     segment: Segment,
-    props: &LinksProps,
-    groups: &Groups,
-    is_stop: bool,
-) -> Html {
-    let Line { link, session, .. } = line;
+    walls: [Option<Segment>; 2],
+    /// Whether a partition's line crosses the link.
+    parted: bool,
+    mark: Mark,
+}
+
+/// One line, with the wide invisible one that a hand finds. Among many servers, links come and go with each message, and the
+/// other links are not drawn again.
+#[function_component]
+fn Link(props: &LinkProps) -> Html {
+    let (Line { link, session, .. }, segment, mark) = (&props.line, props.segment, props.mark);
     let cut = link.cut_from_a || link.cut_from_b;
-    let parted = groups.part(link.a, link.b);
-    let mark = props.marks.of_link(link.a, link.b);
     let client = [link.a, link.b].into_iter().find_map(|end| match end {
         Endpoint::Client(client) => Some(client_class(client)),
         Endpoint::Server(_) => None,
@@ -191,7 +200,7 @@ fn drawn(
         "link",
         client,
         cut.then_some("cut"),
-        parted.then_some("parted"),
+        props.parted.then_some("parted"),
         session.map(|up| if up { "session" } else { "session down" }),
         mark.class(),
     );
@@ -199,16 +208,11 @@ fn drawn(
     let (x2, y2) = (num(segment.to.x), num(segment.to.y));
     let name = format!("Link {} to {}. {}", link.a, link.b, explain::of_link(link));
     html! {
-        <g key={format!("{}-{}", link.a, link.b)} {class} role="button" tabindex={super::tab_index(mark.stop || is_stop)}
+        <g {class} role="button" tabindex={mark.tab_index()}
             aria-label={name} data-link={format!("{}-{}", link.a, link.b)} data-cut={cut_name(link)}>
             <line class="hit" x1={x1.to_string()} y1={y1.to_string()} x2={x2.to_string()} y2={y2.to_string()} />
             { self::line(segment) }
-            if link.cut_from_a && !parted {
-                { wall(props.layout.wall(link.a, link.b)) }
-            }
-            if link.cut_from_b && !parted {
-                { wall(props.layout.wall(link.b, link.a)) }
-            }
+            { for props.walls.into_iter().flatten().map(wall) }
         </g>
     }
 }
@@ -222,10 +226,7 @@ pub(crate) fn line(Segment { from, to }: Segment) -> Html {
 }
 
 /// Half a wall: it closes one lane.
-pub(crate) fn wall(wall: Option<Segment>) -> Html {
-    let Some(Segment { from, to }) = wall else {
-        return Html::default();
-    };
+pub(crate) fn wall(Segment { from, to }: Segment) -> Html {
     let d = format!(
         "M{} {}L{} {}",
         num(from.x),

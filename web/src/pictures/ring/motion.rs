@@ -55,16 +55,21 @@ pub(super) fn Motion(props: &MotionProps) -> Html {
     let (view, layout) = (&props.view.0, &props.layout.0);
     // A changed arc makes the browser paint the ring again, so all arcs change together, and only by a visible step.
     let stepped = timer::in_steps(view, elapsed, layout);
-    let arcs = use_memo((Same(view.clone()), Same(layout.clone()), stepped), |_| {
-        timer::arcs(view, stepped, layout)
-    });
-    layer(
-        view,
-        view.time + elapsed,
-        layout,
-        &props.marks.0,
-        Html::clone(&arcs),
-    )
+    let arcs = html! { <Arcs view={Same(view.clone())} layout={Same(layout.clone())} {stepped} /> };
+    layer(view, view.time + elapsed, layout, &props.marks.0, arcs)
+}
+
+#[derive(Properties, PartialEq)]
+struct ArcsProps {
+    view: Same<View>,
+    layout: Same<Layout>,
+    stepped: Duration,
+}
+
+/// Yew skips a component whose properties are unchanged, but it copies and compares memoized `Html` in every frame.
+#[function_component]
+fn Arcs(props: &ArcsProps) -> Html {
+    timer::arcs(&props.view.0, props.stepped, &props.layout.0)
 }
 
 /// The layer at the time `now`. The small module has no laboratory, and so needs no component for it.

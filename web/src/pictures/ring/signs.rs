@@ -145,7 +145,7 @@ pub(crate) static SIGNS: [Sign; 25] = [
                 from: Point { x: 0.0, y: -7.0 },
                 to: Point { x: 0.0, y: 7.0 },
             };
-            html! { <g class="link cut">{ link::line(flat(-10.0, 10.0)) }{ link::wall(Some(wall)) }</g> }
+            html! { <g class="link cut">{ link::line(flat(-10.0, 10.0)) }{ link::wall(wall) }</g> }
         },
     },
     Sign {
