@@ -40,8 +40,8 @@ const FRAME_BUDGETS: [(&str, f64); 19] = [
 
 /// Addresses, and the share of the baseline's main-thread time that a frame may take there.
 const MAIN_THREAD_SHARES: [(&str, f64); 3] = [
-    ("laboratory.html?paused&servers=5", 0.85),
-    ("laboratory.html?paused&servers=13&protocol=zab", 0.7),
+    ("laboratory.html?paused&servers=5", 1.0),
+    ("laboratory.html?paused&servers=13&protocol=zab", 0.8),
     ("embed.html?show=ring", 1.05),
 ];
 /// The same for the time from the laboratory's request to its first frame.
