@@ -44,7 +44,7 @@ jobs:
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v5
-      - run: cargo xtask test --only doc --only etcd --only java --only go --only wasm --only windows --only hosts
+      - run: cargo xtask test --only controller --only doc --only etcd --only java --only go --only wasm --only windows --only hosts
 
   semver:
     if: github.event.pull_request.head.repo.full_name != github.repository

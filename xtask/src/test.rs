@@ -51,7 +51,7 @@ enum Tier {
     OnRequest,
 }
 
-const STEPS: [Step; 19] = [
+const STEPS: [Step; 20] = [
     Step {
         name: "format",
         holds: "rustfmt has nothing to change",
@@ -99,6 +99,16 @@ const STEPS: [Step; 19] = [
         holds: "the tests that drive that page, in headless Chromium",
         tier: Tier::Always,
         check: Check::Call(in_browser),
+    },
+    Step {
+        name: "controller",
+        holds: "the native tests of the page's controller pass at their full sizes",
+        tier: Tier::Slow,
+        check: Check::Call(|tests| {
+            let mut cargo = command("cargo", &["test", "--locked", "--lib", "controller::"]);
+            cargo.args(EVERYTHING).args(WITHOUT_DEFAULT_MEMBERS);
+            run_and_read(cargo.env(ALL_SEEDS, "1"), |line| tests.read(line))
+        }),
     },
     Step {
         name: "package",

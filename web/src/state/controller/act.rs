@@ -336,7 +336,9 @@ impl<P: Pictures> Controller<P> {
         let selected = self.desk.selected_server();
         let rivals = cluster::rivals(&self.view, selected);
         let has_chosen = rivals.iter().any(|rival| Some(rival.id) == selected);
-        if !rivals.is_empty() && !has_chosen && self.desk.shown_pane != Some(Pane::Sweep) {
+        // The laboratory's sweep covers the buttons.
+        let has_buttons = self.desk.face != Face::Laboratory || !self.sweep.is_shown;
+        if !rivals.is_empty() && !has_chosen && has_buttons {
             return self.effects.push(Effect::FocusNextLeader);
         }
         let refusal = match cluster::request(&self.view, selected) {
@@ -415,7 +417,13 @@ fn travel(model: &mut Model, host: &impl Host, action: Action) {
         Action::NextNote if model.player().quiz().is_some() => {
             return model.skip_to_verdict(|| host.clock());
         }
-        _ => model.pause(),
+        Action::Step
+        | Action::StepBack
+        | Action::NextTurn
+        | Action::PreviousTurn
+        | Action::NextNote
+        | Action::PreviousNote => model.pause(),
+        _ => return,
     }
     let (player, now) = (model.player(), model.player().now());
     let notes = player.tape().marks.iter();

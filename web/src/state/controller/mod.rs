@@ -1,7 +1,7 @@
 //! The page's logic as a state machine: an [`Input`] goes in, and what to draw and a list of effects come out.
 //!
-//! `act` carries out an action, and `frame` lets time pass. Both end in `refresh`, which takes the [`View`] and the
-//! [`Snapshot`] that the components draw. Nothing here needs a browser, so `tests` drives all of it natively.
+//! `act` carries out an action, and `frame` lets time pass. Most actions and some frames end in `refresh`, which takes
+//! the [`View`] and the [`Snapshot`] that the components draw. Nothing here needs a browser, so `tests` drives it natively.
 
 mod act;
 mod effect;

@@ -81,6 +81,7 @@ impl Model {
                     | Action::Example(_)
                     | Action::Load(..)
                     | Action::Protocol(_)
+                    | Action::Runs(_)
                     | Action::Scenario(_)
                     | Action::Scenarios
                     | Action::Set(..)
