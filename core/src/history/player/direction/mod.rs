@@ -273,6 +273,18 @@ impl Rehearsal {
         }
     }
 
+    /// Whether there are acts, and each is a write without a client.
+    fn only_writes(&self, player: &Player) -> bool {
+        let mut commands = self.acts.iter().map(|act| &player.commands()[*act].command);
+        !self.acts.is_empty()
+            && commands.all(|own| {
+                matches!(
+                    own,
+                    Command::DirectWrite { .. } | Command::NamedWrite { .. }
+                )
+            })
+    }
+
     /// The automatic steps from `beginning` to where `player` is.
     fn choose(&self, player: &Player, beginning: &Player, subjects: &mut Subjects) -> Vec<Cue> {
         let last = player.world().event();
@@ -321,14 +333,8 @@ impl Rehearsal {
             .iter()
             .filter(|(fact, is_so)| beginning.holds(&fact.clone().into()) == *is_so)
             .collect();
-        let is_write = |act: &usize| {
-            matches!(
-                player.commands()[*act].command,
-                Command::DirectWrite { .. } | Command::NamedWrite { .. }
-            )
-        };
         let choice = Choice {
-            is_replication: !self.acts.is_empty() && self.acts.iter().all(is_write),
+            is_replication: self.only_writes(player),
             trace,
             subjects,
             has_layers: player.header().protocol.has(Ability::Leader),

@@ -6,6 +6,7 @@ use crate::gist::FactKind;
 use crate::sim::{Fact, Record, WorldFact};
 use crate::time::Time;
 use crate::view::story::record::Campaign;
+use crate::view::story::record::news::Incident;
 
 /// Of more campaigns than this in a row, the story tells only the latest of each server.
 const MAX_CAMPAIGNS: usize = 256;
@@ -44,7 +45,7 @@ impl<'a> Run<'a> {
             let incident = may_be_replaced.then(|| self.outcomes.incident(record));
             match (gist.kind, &record.fact) {
                 (FactKind::Commit, _) if gist.is_protocol => return false,
-                _ if incident.flatten().is_some_and(|own| own.replaces_row()) => return false,
+                _ if incident.flatten().is_some_and(Incident::replaces_row) => return false,
                 (FactKind::Defeat, _) if gist.is_protocol => return self.is_defeat_told(record),
                 (FactKind::Campaign | FactKind::Connection, _) if gist.is_protocol => {
                     return !is_decided || self.is_provoked(record) || self.is_aligned(record);

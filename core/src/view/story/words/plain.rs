@@ -39,7 +39,7 @@ _ if let Some((campaign, winner)) = Campaign::lost_by(record) => self.defeat(rec
             ),
             (Fact::Client(ClientFact::Recipe { call, progress, .. }), Some(client)) => {
                 let mut own = self.until(record).filter(|own| own.who == record.who);
-                let result = recipes::result(call, *progress, record, own.clone())?;
+                let result = recipes::result(call, *progress, record, &own)?;
                 let has_closed = own.find_map(|own| match &own.fact {
                     Fact::Client(ClientFact::Connected { .. }) => Some(false),
                     Fact::Client(ClientFact::Answered { request: None, reply: Ok(_), .. }) => Some(true),

@@ -144,7 +144,7 @@ pub(super) fn result<'a>(
     call: &Call,
     progress: Progress,
     record: &Record,
-    earlier: impl Iterator<Item = &'a Record> + Clone,
+    earlier: &(impl Iterator<Item = &'a Record> + Clone),
 ) -> Option<String> {
     let (object, path) = (object(call), call.path.escape_debug());
     // The answer or the watch event that has moved the recipe on.
@@ -162,7 +162,7 @@ pub(super) fn result<'a>(
         {
             finding
         }
-        (Progress::Holds, Kind::Follow) if let Some(values) = settings(call, &earlier) => {
+        (Progress::Holds, Kind::Follow) if let Some(values) = settings(call, earlier) => {
             format!("now uses {values}, {object}")
         }
         (Progress::Holds, _) if call.is_cache() => format!("has a new copy of {path}"),
