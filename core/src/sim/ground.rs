@@ -1,7 +1,5 @@
 //! Which servers reach each other, which one leads, and whether a quorum is possible. Scripts and views both ask.
 
-use std::collections::BTreeSet;
-
 use super::{Node, World};
 use crate::ids::{Endpoint, ServerId};
 use crate::quorum::Quorum;
@@ -152,12 +150,8 @@ impl<'a> Ground<'a> {
         match (self.raft(of), self.zab(of)) {
             (Some(replica), _) => replica.deciders().is_quorum(self.quorum(), agrees),
             (_, Some(replica)) => {
-                let mut agreeing = BTreeSet::new();
-                agreeing.extend(self.voters(of).into_iter().filter(|id| agrees(*id)));
-                replica
-                    .needed_quorums()
-                    .iter()
-                    .all(|voters| voters.is_quorum(&agreeing))
+                let needed = replica.needed_quorums();
+                needed.iter().all(|voters| voters.has_quorum(agrees))
             }
             _ => false,
         }

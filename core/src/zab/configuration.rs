@@ -125,9 +125,14 @@ impl Configuration {
     /// Whether the voters among `servers` carry more than half of all weight: any two quorums
     /// meet.
     pub fn is_quorum(&self, servers: &BTreeSet<ServerId>) -> bool {
-        let weight = |id: &ServerId| u64::from(self.weight(*id));
-        let total = self.voters.keys().map(weight).sum();
-        is_weighted_majority(servers.iter().map(weight).sum(), total)
+        self.has_quorum(&|id| servers.contains(&id))
+    }
+
+    /// Whether the voters that agree are a quorum. The state line asks this many times, so it builds no set.
+    pub(crate) fn has_quorum(&self, agrees: &dyn Fn(ServerId) -> bool) -> bool {
+        let weight = |(_, weight)| u64::from(weight);
+        let agreeing = self.voters().filter(|(id, _)| agrees(*id)).map(weight);
+        is_weighted_majority(agreeing.sum(), self.voters().map(weight).sum())
     }
 }
 
