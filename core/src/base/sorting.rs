@@ -32,6 +32,14 @@ impl<T> SharedSort<T> for [T] {
     }
 }
 
+/// The items in ascending order, each of them once.
+pub(crate) fn distinct<T: Ord>(items: impl IntoIterator<Item = T>) -> Vec<T> {
+    let mut items = Vec::from_iter(items);
+    items.shared_sort();
+    items.dedup();
+    items
+}
+
 /// For each place in turn, the place with which it must be swapped.
 fn swaps(len: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
     let mut sources: Vec<usize> = (0..len).collect();

@@ -4,7 +4,7 @@ use super::io::Turn;
 use super::proposer::{Office, Proposer};
 use super::{Ballot, Fact, Message, Output, Payload, Replica, Report, Slot, StepDown, Timer};
 use crate::ids::ServerId;
-use crate::sorting::SharedSort;
+use crate::sorting::distinct;
 use crate::time::Time;
 
 /// The largest factor by which contested ballots lengthen the election timeout.
@@ -281,9 +281,7 @@ impl<P: Payload> Replica<P> {
         let all = changes
             .chain([self.members()])
             .flat_map(crate::raft::Configuration::members);
-        let mut peers: Vec<_> = all.copied().filter(|it| *it != self.id).collect();
-        peers.shared_sort();
-        peers.dedup();
+        let peers = distinct(all.copied().filter(|it| *it != self.id));
         if let Some(proposer) = &mut self.proposer {
             proposer.peers = peers;
         }

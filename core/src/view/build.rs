@@ -46,6 +46,16 @@ impl Default for Scope {
     }
 }
 
+impl Scope {
+    /// `count` entries of each log from the index `first` on, and no details.
+    pub(crate) const fn of_log(first: u64, count: u64) -> Self {
+        Self {
+            log: (first, count),
+            details: false,
+        }
+    }
+}
+
 impl View {
     /// The world at this instant, as far as the scope reaches.
     pub fn of(world: &World, scope: &Scope) -> Self {

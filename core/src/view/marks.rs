@@ -35,13 +35,7 @@ pub struct Logs<'a> {
 impl<'a> Logs<'a> {
     /// `log` is the first place and the number of places.
     pub fn of(world: &'a World, log: (u64, u64)) -> Self {
-        let view = View::of(
-            world,
-            &Scope {
-                log,
-                details: false,
-            },
-        );
+        let view = View::of(world, &Scope::of_log(log.0, log.1));
         Self { world, view }
     }
 

@@ -109,7 +109,7 @@ pub(crate) use state::{hitch, may_have_answer};
 pub use storage::{CompartmentView, MachineView, RecordView, StorageView, storage_of};
 pub use story::line::{LineView, Tone, line_of};
 use story::record::news;
-pub(crate) use story::words::{List, plain_line};
+pub(crate) use story::words::plain_line;
 pub use story::{Episode, Outcome, RowView, sentence, story_of};
 pub use suggest::{Suggestion, suggestions_of};
 pub use system::SystemView;

@@ -5,7 +5,7 @@
 
 use crate::ids::ServerId;
 use crate::server::ServerRole;
-use crate::sorting::SharedSort;
+use crate::sorting::distinct;
 use crate::view::{Labels, ServerView, View, Vote, ZabView};
 use crate::zab::{Phase, ServerState};
 
@@ -63,10 +63,7 @@ pub fn answers(labels: &Labels, server: &ServerView) -> Vec<(ServerId, Answer)> 
             })
         }
     };
-    let mut voters = groups(labels, server).concat();
-    voters.shared_sort();
-    voters.dedup();
-    voters
+    distinct(groups(labels, server).concat())
         .into_iter()
         .filter_map(|voter| Some((voter, answer(&voter)?)))
         .collect()

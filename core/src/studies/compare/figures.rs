@@ -104,10 +104,7 @@ impl Figures {
         };
         let by = |moment: &Moment| moment.event <= now.event;
         let (leaderless, longest_leaderless) = ledger.without_leader(now);
-        let scope = Scope {
-            log: (1, 0),
-            details: false,
-        };
+        let scope = Scope::of_log(1, 0);
         let view = View::of(world, &scope);
         let commits = view.servers.iter().map(|server| server.commit);
         let answers: Vec<Duration> = ledger.answers(now.event).collect();

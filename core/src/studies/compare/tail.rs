@@ -157,10 +157,7 @@ impl Uncommitted {
 
 /// The last index that some server knows to be committed.
 fn committed(world: &World) -> u64 {
-    let scope = Scope {
-        log: (1, 0),
-        details: false,
-    };
+    let scope = Scope::of_log(1, 0);
     let view = View::of(world, &scope);
     let knows = |server: &&ServerView| match &server.zab {
         None => server.up,
@@ -172,9 +169,6 @@ fn committed(world: &World) -> u64 {
 
 /// The servers with what their logs hold after `committed`.
 fn uncommitted(world: &World, committed: u64) -> Vec<ServerView> {
-    let scope = Scope {
-        log: (committed + 1, LONGEST),
-        details: false,
-    };
+    let scope = Scope::of_log(committed + 1, LONGEST);
     View::of(world, &scope).servers
 }

@@ -12,7 +12,7 @@ use crate::ids::{Endpoint, ServerId};
 use crate::kit::Ticket;
 use crate::scene::Tone;
 use crate::sim::World;
-use crate::sorting::SharedSort;
+use crate::sorting::{SharedSort, distinct};
 use crate::view::Judgement;
 use crate::view::form::{Bracket, Card, Entry, Happening, Held, Overlap, Phrase};
 
@@ -135,15 +135,10 @@ fn beyond_quorum(
         }) if key == focus && values.iter().flatten().any(|held| held == value) => Some(*server),
         _ => None,
     });
-    let mut others: Vec<_> = holders
-        .filter(|server| !quorum.contains(server))
-        .map(Endpoint::Server)
-        .collect();
-    others.shared_sort();
-    others.dedup();
+    let others = distinct(holders.filter(|server| !quorum.contains(server)));
     match others[..] {
         [] => String::new(),
-        _ => format!(" (spread to {})", crate::view::List(&others)),
+        _ => format!(" (spread to {})", crate::sentence::listed(&others)),
     }
 }
 

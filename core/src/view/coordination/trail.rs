@@ -133,10 +133,7 @@ impl Trail {
                 .map(|server| server.applied)
                 .max()
         };
-        let scope = Scope {
-            log: (1, 0),
-            details: false,
-        };
+        let scope = Scope::of_log(1, 0);
         // A node that is only left out, or that the running servers have yet to apply, is not deleted.
         if before.omitted_nodes + view.omitted_nodes == 0
             && applied(&View::of(start, &scope)).is_some_and(|then| applied(cluster) > Some(then))

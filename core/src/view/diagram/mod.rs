@@ -20,7 +20,7 @@ use super::Family;
 use super::causes::Deliveries;
 use crate::ids::{Endpoint, MessageId, ServerId};
 use crate::sim::BodyKind;
-use crate::sorting::SharedSort;
+use crate::sorting::distinct;
 use crate::time::{Duration, Time};
 
 pub use leases::{LeaseBar, LeaseKind, LeaseOutcome};
@@ -221,11 +221,7 @@ impl Diagram {
             let is_server = |lane: &&Lane| matches!(lane.end, Endpoint::Server(_));
             self.lanes.iter().filter(is_server)
         };
-        let mut changes: Vec<Time> = servers()
-            .flat_map(|lane| lane.spans.iter().map(|span| span.from))
-            .collect();
-        changes.shared_sort();
-        changes.dedup();
+        let changes = distinct(servers().flat_map(|lane| lane.spans.iter().map(|span| span.from)));
         let rank = |state: State| match state {
             State::Leads => 3,
             State::Synchronises => 2,

@@ -421,15 +421,7 @@ fn states(world: &World) -> Vec<Happening> {
     if world.settings().protocol.system().is_none() {
         return Vec::new();
     }
-    let servers = View::of(
-        world,
-        &Scope {
-            log: (1, 0),
-            details: false,
-        },
-    )
-    .servers
-    .into_iter();
+    let servers = View::of(world, &Scope::of_log(1, 0)).servers.into_iter();
     let notable =
         servers.filter(|server| server.up && !["idle", "starting"].contains(&server.role));
     // That a server is blocked is the point of such a run, so that word comes with its meaning.
@@ -466,7 +458,7 @@ fn news(world: &World, record: &Record) -> Option<Happening> {
                 let smallest = groups.iter().min_by_key(|group| group.len())?;
                 act(
                     None,
-                    &format!("a partition cuts off {}", crate::view::List(smallest)),
+                    &format!("a partition cuts off {}", crate::sentence::listed(smallest)),
                     Tone::Bad,
                 )
             }

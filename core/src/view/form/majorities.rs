@@ -39,10 +39,7 @@ pub(super) fn of(world: &World, entries: &[Entry]) -> Overlap {
     {
         return Overlap::default();
     }
-    let scope = Scope {
-        log: (1, 0),
-        details: false,
-    };
+    let scope = Scope::of_log(1, 0);
     let servers = View::of(world, &scope).servers;
     if let Some(joint) = joint(&servers) {
         return joint;

@@ -6,9 +6,10 @@ use crate::explain::{Explain, Weight};
 use crate::ids::{Endpoint, ServerId};
 use crate::machine::{Input, PeerMessage, Timer, Token};
 use crate::raft::Check;
+use crate::sentence::listed;
 use crate::sim::{Body, BodyKind, Handled, Lie, Node, Record, World};
 use crate::view::story::words::Wording;
-use crate::view::{Hop, List, fields, sentence};
+use crate::view::{Hop, fields, sentence};
 use crate::{raft::Timer as RaftTimer, zab::Timer as ZabTimer};
 
 /// The most rules, fields and sentences of the story that an event shows.
@@ -375,7 +376,7 @@ fn sent(messages: &[(BodyKind, Option<Endpoint>)]) -> Vec<String> {
     }
     let words = |(kind, receivers): &(BodyKind, Vec<Endpoint>)| match receivers[..] {
         [] => format!("{} to a client", kind.name()),
-        _ => format!("{} to {}", kind.name(), List(receivers)),
+        _ => format!("{} to {}", kind.name(), listed(receivers)),
     };
     kinds.iter().map(words).collect()
 }

@@ -176,10 +176,7 @@ fn pin_difference(view: &mut View, world: &World, first: u64) -> Option<u64> {
         return None;
     }
     let start = Some(last_agreed(view, world)?.max(1)).filter(|start| *start < first)?;
-    let scope = Scope {
-        log: (start, PINNED.min(first - start)),
-        details: false,
-    };
+    let scope = Scope::of_log(start, PINNED.min(first - start));
     for (server, node) in view.servers.iter_mut().zip(world.nodes()) {
         (server.log).splice(..0, build::server(world, node, &scope).log);
     }

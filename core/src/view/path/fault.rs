@@ -11,7 +11,7 @@ use crate::gist::FactKind;
 use crate::ids::{Endpoint, ServerId};
 use crate::server::ServerFact;
 use crate::sim::{Death, Fact, World, WorldFact};
-use crate::sorting::SharedSort;
+use crate::sorting::{SharedSort, distinct};
 use crate::spec::Ability;
 use crate::view::causes::{Message, Request, Trace, Trigger};
 use crate::view::story::rows::{fold, is_told};
@@ -357,12 +357,7 @@ impl Fault<'_> {
             })
             .collect();
         // The sender that has lost the most receivers says most about the fault.
-        let mut ways: Vec<_> = lost
-            .iter()
-            .map(|message| (message.from, message.to))
-            .collect();
-        ways.shared_sort();
-        ways.dedup();
+        let ways = distinct(lost.iter().map(|message| (message.from, message.to)));
         let (sender, _) = ways
             .chunk_by(|one, next| one.0 == next.0)
             .rev()

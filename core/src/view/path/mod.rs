@@ -220,10 +220,7 @@ impl PathView {
 
 /// The index, slot or zxid of the entry that the picture of a server's log shows in a column.
 pub(crate) fn position_at(world: &World, server: ServerId, column: u64) -> Option<u64> {
-    let scope = Scope {
-        log: (column, 1),
-        details: false,
-    };
+    let scope = Scope::of_log(column, 1);
     let entry = super::build::server(world, world.node(server)?, &scope)
         .log
         .pop()?;

@@ -5,7 +5,7 @@ use crate::explain::{Explain, Weight};
 use crate::gist::{FactKind, Gist};
 use crate::ids::Endpoint;
 use crate::sim::{Fact, Record, World};
-use crate::sorting::SharedSort;
+use crate::sorting::distinct;
 use crate::spec::Ability;
 use crate::view::causes::{Entry, Message, Request, Trace, Trigger};
 
@@ -57,12 +57,10 @@ impl<'a> Route<'a> {
             }
             moments.extend(entry.executions.first());
         }
-        moments.shared_sort();
-        moments.dedup();
         Self {
             request: None,
             entries,
-            moments,
+            moments: distinct(moments),
             is_logged: true,
             is_read: false,
         }

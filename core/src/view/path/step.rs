@@ -2,9 +2,10 @@
 
 use super::{Hop, StepKind, StepView};
 use crate::ids::Endpoint;
-use crate::sorting::SharedSort;
+use crate::sentence::listed;
+use crate::sorting::distinct;
 use crate::view::causes::{Delivery, Message, Trace};
-use crate::view::{List, sentence};
+use crate::view::sentence;
 
 /// The most steps besides the notifications. A longer path loses its middle.
 pub(super) const MAX_STEPS: usize = 15;
@@ -99,10 +100,7 @@ impl Hop {
 
 /// `S1, S2 and S4`.
 pub(super) fn names(ends: impl Iterator<Item = Endpoint>) -> String {
-    let mut ends: Vec<_> = ends.collect();
-    ends.shared_sort();
-    ends.dedup();
-    List(&ends).to_string()
+    listed(&distinct(ends))
 }
 
 /// Keeps the first message to each receiver.

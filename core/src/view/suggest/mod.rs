@@ -94,14 +94,7 @@ pub fn complete_suggestions(
 
 /// The acts that fill a list where too little changes the state line.
 fn plain_acts(world: &World) -> Vec<Suggestion> {
-    let servers = View::of(
-        world,
-        &Scope {
-            log: (1, 0),
-            details: false,
-        },
-    )
-    .servers;
+    let servers = View::of(world, &Scope::of_log(1, 0)).servers;
     let request = servers
         .iter()
         .rev()

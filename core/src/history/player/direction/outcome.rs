@@ -6,12 +6,12 @@ use super::subjects::Subjects;
 use crate::gist::FactKind;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::script::{Condition, Fact, Seen, ServerRef, ServerState};
-use crate::sentence::{About, Part, Sentence, Topic, Urgency, verb, words};
+use crate::sentence::{About, Part, Sentence, Topic, Urgency, listed, verb, words};
 use crate::sim::ground::Ground;
 use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::view::causes::Moment;
-use crate::view::{List, leader_of, operations_of, state_of, watches_of, what_is_so};
+use crate::view::{leader_of, operations_of, state_of, watches_of, what_is_so};
 
 impl Player {
     /// The present as a step. `standing` are the claims that no step has made true, and `moments` those of the question.
@@ -277,7 +277,7 @@ impl Player {
         };
         let text = format!(
             "{} {} no event",
-            List(&clients),
+            listed(&clients),
             verb(clients.len(), "gets", "get")
         );
         about.endpoints = clients;

@@ -7,7 +7,7 @@ use crate::gist::{FactKind, Gist};
 use crate::ids::{Endpoint, ServerId};
 use crate::sentence::About;
 use crate::sim::World;
-use crate::sorting::SharedSort;
+use crate::sorting::distinct;
 use crate::spec::Ability;
 use crate::view::causes::{Entry, Request, Trace};
 use crate::view::path::commit_fact;
@@ -90,11 +90,8 @@ impl<'a> Write<'a> {
         start: usize,
     ) -> Option<Row<'a>> {
         let recent = servers.iter().filter(|(_, moment)| *moment >= start);
-        let (mut who, moments): (Vec<_>, Vec<_>) = recent
-            .map(|(server, moment)| (Endpoint::from(*server), *moment))
-            .unzip();
-        who.shared_sort();
-        who.dedup();
+        let who = distinct(recent.clone().map(|(server, _)| Endpoint::from(*server)));
+        let moments: Vec<_> = recent.map(|(_, moment)| *moment).collect();
         let stage = match kind {
             FactKind::Append => EntryStage::Copied,
             _ if self.trace.moments[*moments.last()?].has(FactKind::Act) => EntryStage::Forgotten,

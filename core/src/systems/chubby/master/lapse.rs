@@ -8,7 +8,7 @@ use crate::chubby::database::Database;
 use crate::chubby::server::Context;
 use crate::chubby::wire::{ToClient, ToServer};
 use crate::ids::ConnectionId;
-use crate::sorting::SharedSort;
+use crate::sorting::distinct;
 use crate::time::Time;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -78,9 +78,7 @@ impl Master {
         {
             connections.extend(requests.into_iter().map(|(connection, _)| connection));
         }
-        connections.shared_sort();
-        connections.dedup();
-        for connection in connections {
+        for connection in distinct(connections) {
             self.send_away(connection, cx);
         }
     }

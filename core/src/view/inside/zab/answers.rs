@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::ids::{Endpoint, ServerId, Zxid};
-use crate::view::List;
+use crate::ids::{ServerId, Zxid};
+use crate::sentence::listed;
 use crate::view::inside::rule::SWITCHED_OFF;
 use crate::zab::{Check, Decider, Pair, ServerState, SyncMode, SyncPlan, Vote};
 
@@ -17,11 +17,11 @@ pub(super) fn answer(check: &Check, holds: bool) -> String {
 
 /// The answer to a question about a quorum. `next` says what follows from a yes.
 fn quorum(holds: bool, servers: &BTreeSet<ServerId>, next: &str) -> String {
-    let servers: Vec<_> = servers.iter().copied().map(Endpoint::from).collect();
+    let servers: Vec<_> = servers.iter().collect();
     match (holds, &servers[..]) {
-        (true, _) => format!("Yes: {}. {next}", List(&servers)),
+        (true, _) => format!("Yes: {}. {next}", listed(&servers)),
         (false, []) => "No: none so far.".to_owned(),
-        (false, _) => format!("No: only {}.", List(&servers)),
+        (false, _) => format!("No: only {}.", listed(&servers)),
     }
 }
 

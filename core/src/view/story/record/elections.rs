@@ -9,7 +9,7 @@ use crate::raft::{
     CampaignFact, ElectionReason, RaftFact, Role, StepDownReason, Term, VoteRefusal,
 };
 use crate::sim::{Fact, MAX_SERVERS, Node, Record};
-use crate::sorting::SharedSort;
+use crate::sorting::distinct;
 use crate::view::NewsKind;
 use crate::zab::{LookingReason, ZabFact};
 
@@ -237,11 +237,7 @@ impl Outcomes {
         }
         let rivals =
             Campaign::latest(scene).filter(|other| other.term == term && !other.is_pre_vote);
-        let mut candidates: Vec<_> = rivals
-            .map(|other| Endpoint::from(other.candidate))
-            .collect();
-        candidates.shared_sort();
-        candidates.dedup();
+        let candidates = distinct(rivals.map(|other| Endpoint::from(other.candidate)));
         let runs = |voter| world.node(voter).is_some_and(Node::is_up);
         let deadlock = if !members.is_joint() && !members.is_majority(runs) {
             Deadlock::TooFew {

@@ -7,7 +7,7 @@ use crate::ids::{Endpoint, EventId, ServerId};
 use crate::raft::{RaftFact, SnapshotFact, Variant};
 use crate::sim::fate::Decision;
 use crate::sim::{DirectWrite, Fact, Node, Record, World, WorldFact};
-use crate::sorting::SharedSort;
+use crate::sorting::distinct;
 use crate::time::Time;
 use crate::zab::ZabFact;
 
@@ -145,9 +145,7 @@ impl Writes {
             });
             changed.extend_from_slice(&self.open);
         }
-        changed.shared_sort();
-        changed.dedup();
-        for place in changed {
+        for place in distinct(changed) {
             let (write, stages) = (&writes[place], &mut self.stages[place]);
             let before = stages.until(event).next().cloned().unwrap_or_default();
             if before.is_final {

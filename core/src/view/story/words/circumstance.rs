@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use super::List;
 use super::groups::transactions;
 use crate::explain::Explain;
+use crate::sentence::listed;
 use crate::sim::{Abandonment, Fact, LinkSettings, Record, WorldFact};
 use crate::view::coordination::knowledge::conflict;
 use crate::view::story::record::{Circumstance, Session};
@@ -22,7 +22,7 @@ impl fmt::Display for Session {
 impl Circumstance {
     /// The reason that it gives for a record.
     pub(super) fn why(&self, record: &Record) -> Option<String> {
-        let who = List(record.who.as_slice());
+        let who = listed(record.who.as_slice());
         Some(match self {
             Self::Abandoned(Abandonment::Crashed(server)) => {
                 format!("{server} crashed before the link recovered")

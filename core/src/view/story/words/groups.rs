@@ -1,19 +1,19 @@
 //! The words for several facts that share a row: `S1, S2 and S4 append entry 3`.
 
-use super::{Clauses, List};
+use super::Clauses;
 use crate::contract::gated;
 use crate::explain::Explain;
 use crate::ids::{Endpoint, Zxid};
 use crate::raft::RaftFact;
 use crate::sentence::{entries, listed};
 use crate::sim::{Fact, WorldFact, laden};
-use crate::sorting::SharedSort;
+use crate::sorting::distinct;
 use crate::view::story::rows::alike::{Group, Likeness, is_expiry};
 use crate::zab::{Pair, ServerState, ZabFact};
 
 /// `None` if the words of the first fact stand for all.
 pub(super) fn clauses(group: &Group<'_>) -> Option<Clauses> {
-    let (who, first, last) = (List(&group.actors), &group.first().fact, &group.last.fact);
+    let (who, first, last) = (listed(&group.actors), &group.first().fact, &group.last.fact);
     let (count, is_one_actor) = (group.records.len(), group.actors.len() < 2);
     let (verb, why) = match *group.likeness.as_ref().filter(|_| count > 1)? {
         Likeness::Commit(_) => {
@@ -120,10 +120,7 @@ fn receivers(group: &Group<'_>) -> Vec<Endpoint> {
         Fact::World(WorldFact::MessageDied { to, .. }) => Some(to),
         ref stalled => stalled.gist().peer,
     });
-    let mut all: Vec<_> = all.collect();
-    all.shared_sort();
-    all.dedup();
-    all
+    distinct(all)
 }
 
 /// The entries or transactions from the start of one fact to the end of another.

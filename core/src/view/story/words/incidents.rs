@@ -1,16 +1,16 @@
 //! The words for the outcomes of elections and logs that no fact tells.
 
-use super::{Clauses, List, Wording, writes};
+use super::{Clauses, Wording, writes};
 use crate::explain::Explain;
 use crate::ids::Endpoint;
-use crate::sentence::verb;
+use crate::sentence::{listed, verb};
 use crate::view::causes::Naming;
 use crate::view::story::record::Campaign;
 use crate::view::story::record::news::{Deadlock, Detail, EpochEnd, Incident, Method, Objection};
 
 impl Wording<'_> {
     pub(super) fn incident(self, incident: &Incident) -> Clauses {
-        let (record, who) = (&incident.record, List(incident.record.who.as_slice()));
+        let (record, who) = (&incident.record, listed(incident.record.who.as_slice()));
         let because = |text, why: &str| (text, Some(why.to_owned()));
         match &incident.detail {
             Detail::Deleted(cut) if !cut.committed.is_empty() => {
@@ -79,7 +79,7 @@ pub(super) fn defeat(campaign: Campaign, voters: &[(Objection, Endpoint)]) -> Cl
     let (candidate, term) = (campaign.candidate, campaign.term);
     let reasons = voters.chunk_by(|one, next| one.0 == next.0).map(|group| {
         let names: Vec<_> = group.iter().map(|(_, voter)| *voter).collect();
-        let (who, were) = (List(&names), verb(names.len(), "was", "were"));
+        let (who, were) = (listed(&names), verb(names.len(), "was", "were"));
         match group[0].0 {
             Objection::LogBehind if names.len() == 1 => {
                 format!("{who} refuses, because {candidate}'s log is behind {who}'s")
@@ -107,7 +107,7 @@ fn deadlock(deadlock: &Deadlock) -> String {
         }
         Deadlock::Split(candidates) => {
             let (who, none) = (
-                List(candidates),
+                listed(candidates),
                 verb(candidates.len() - 1, "neither", "none"),
             );
             format!("{who} split the votes, and {none} got a majority")

@@ -15,14 +15,13 @@ mod rows;
 pub(crate) mod steps;
 pub(crate) mod writes;
 
-use std::fmt;
-
 use super::Run;
 use super::record::{Circumstance, Execution, MAX_SEARCHED, Moments, Outcomes};
 use super::rows::{Group, fold};
 use crate::explain::Weight;
-use crate::ids::{Endpoint, EventId};
+use crate::ids::EventId;
 use crate::raft::RaftFact;
+use crate::sentence::listed;
 use crate::server::ServerFact;
 use crate::sim::{Fact, Record, World, WorldFact, rules};
 use crate::view::{LineView, RowView, line_of};
@@ -95,7 +94,7 @@ impl<'a> Wording<'a> {
             Fact::World(WorldFact::Partitioned { groups })
                 if let (true, [one, other]) = (self.is_plain, &groups[..]) =>
             {
-                let [few, many] = acts::sides(one, other).map(List);
+                let [few, many] = acts::sides(one, other).map(listed);
                 Some(format!("{} cut {few} off from {many}", actor()))
             }
             Fact::World(fact) => Some(fact.told_of(actor())),
@@ -228,13 +227,4 @@ const fn has_observed_reason(fact: &Fact) -> bool {
 /// One fact of a replay in the words of a key moment. `world` is that of the replay.
 pub(crate) fn plain_line(world: &World, record: &Record) -> LineView {
     Wording::of_replay(world).plain_if(true).line(record)
-}
-
-/// `S1, S2 and S3`.
-pub(crate) struct List<'a>(pub(crate) &'a [Endpoint]);
-
-impl fmt::Display for List<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&crate::sentence::listed(self.0))
-    }
 }

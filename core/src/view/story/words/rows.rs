@@ -1,11 +1,11 @@
 //! The words of each kind of row, and the headline that comes from them.
 
 use super::plain::effect_words;
-use super::{Clauses, List, Wording, acts, recipes, writes};
+use super::{Clauses, Wording, acts, recipes, writes};
 use crate::client::{ClientFact, ConnectionEnd};
 use crate::explain::{Explain, Weight};
 use crate::raft::{ElectionReason, RaftFact};
-use crate::sentence::verb;
+use crate::sentence::{listed, verb};
 use crate::server::{CloseReason, ServerFact};
 use crate::sim::{Fact, Record};
 use crate::time::Time;
@@ -58,7 +58,7 @@ impl<'a> Run<'a> {
         };
         if !row.unnotified.is_empty() {
             let are = verb(row.unnotified.len(), "is", "are");
-            let clients = List(&row.unnotified);
+            let clients = listed(&row.unnotified);
             let remark = format!("{clients} {are} not told: a watch fires once");
             let reasons: Vec<_> = episode.row.line.why.into_iter().chain([remark]).collect();
             episode.row.line.why = Some(reasons.join(". "));
@@ -205,7 +205,7 @@ impl<'a> Run<'a> {
         let first = self.episode(&row.inside[0]).row;
         // The row has the time of its first client.
         let span = group.last.since(row.time).as_millis() + 1;
-        let who = List(&group.clients);
+        let who = listed(&group.clients);
         let clauses = if group.is_loss {
             let text = format!("{who} lose their connections within {span} ms");
             (text, Some(self.shared_reasons(&row.inside)))

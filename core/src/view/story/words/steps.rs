@@ -1,14 +1,14 @@
 //! The steps of a figure, and their words. `history/player/direction` chooses among them before any is worded.
 
+use super::Clauses;
 use super::acts::{link, request_of};
 use super::groups::again;
-use super::{Clauses, List};
 use crate::concern::Applied;
 use crate::explain::Explain;
 use crate::gist::FactKind;
 use crate::ids::{ClientId, Endpoint};
 use crate::script::Command;
-use crate::sentence::verb;
+use crate::sentence::{listed, verb};
 use crate::sim::{DirectWrite, Fact, World, WorldFact};
 use crate::spec::Ability;
 use crate::time::Duration;
@@ -55,7 +55,7 @@ pub(crate) enum Act<'a> {
 type Verbs = (&'static str, &'static str);
 
 fn conjugate(actors: &[Endpoint], (one, many): Verbs) -> String {
-    format!("{} {}", List(actors), verb(actors.len(), one, many))
+    format!("{} {}", listed(actors), verb(actors.len(), one, many))
 }
 
 impl Act<'_> {
@@ -121,7 +121,7 @@ impl Act<'_> {
             Self::World(WorldFact::HealedAll) => "the network heals".to_owned(),
             Self::World(WorldFact::Cut { from, to, both }) => link(from, to, *both, "is cut"),
             Self::World(WorldFact::Partitioned { groups }) => {
-                let groups: Vec<_> = groups.iter().map(|group| List(group).to_string()).collect();
+                let groups: Vec<_> = groups.iter().map(|group| listed(group)).collect();
                 format!("the network separates {}", groups.join(" from "))
             }
             Self::World(WorldFact::MessageDropped { kind, from, to, .. }) => {
@@ -171,7 +171,7 @@ impl Step<'_> {
             Self::Acts(ref all) => return (acts(all), None),
             Self::Facts(ref group) => return facts(run, trace, group),
             Self::Watches(path) => {
-                let (clients, path) = (List(actors), path.escape_default());
+                let (clients, path) = (listed(actors), path.escape_default());
                 return (format!("the watches of {clients} on {path} fire"), None);
             }
             Self::Entry(request, entry, stage) => (request, entry, stage),

@@ -1,9 +1,8 @@
 //! The words for direct writes and their fates.
 
-use super::List;
 use crate::base::direct::path_of;
 use crate::ids::{Endpoint, Zxid};
-use crate::sentence::verb;
+use crate::sentence::{listed, verb};
 use crate::sim::{DirectWrite, World};
 use crate::spec::Ability;
 use crate::view::causes::Naming;
@@ -77,7 +76,7 @@ pub(crate) fn fate(
     .map(|(one, many)| verb(writes.len(), one, many));
     let subject = if is_headline { &values(writes) } else { they };
     let held =
-        |all: &[Endpoint]| format!("{} {} {them}", List(all), verb(all.len(), "has", "have"));
+        |all: &[Endpoint]| format!("{} {} {them}", listed(all), verb(all.len(), "has", "have"));
     match fate {
         Fate::Unsent => format!("{subject} {leave} with the next {}", heartbeat(world)),
         Fate::Open(holders) if holders.is_empty() => {
