@@ -258,6 +258,26 @@ fn arrow(both: bool) -> &'static str {
 }
 
 impl WorldFact {
+    /// The server or client, if the act was done to that process as a whole.
+    pub(crate) fn process(&self) -> Option<Endpoint> {
+        match self {
+            Self::Crashed { server, .. }
+            | Self::Restarted { server }
+            | Self::RestartRefused { server, .. }
+            | Self::TimerSet { server, .. }
+            | Self::Wiped { server }
+            | Self::ServerAdded { server } => Some((*server).into()),
+            Self::Isolated { end: who }
+            | Self::Rejoined { end: who }
+            | Self::Paused { who }
+            | Self::Resumed { who, .. } => Some(*who),
+            Self::ClientStarted { client } | Self::ClientKilled { client } => {
+                Some((*client).into())
+            }
+            _ => None,
+        }
+    }
+
     /// A whole sentence, in which `actor` is the subject of an act.
     #[expect(clippy::too_many_lines, reason = "a sentence for each fact")]
     pub(crate) fn told_of(&self, actor: &str) -> String {

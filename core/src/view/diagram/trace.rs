@@ -293,7 +293,7 @@ impl Diagram {
             }
             (Fact::World(fact), _) if fact.weight() == Weight::Turn => self.acts.push_back(Act {
                 at,
-                to: concerned(fact),
+                to: fact.process(),
                 harms: harms(fact),
                 // A record does not tell whether the reader or the script has acted.
                 what: fact.told_of("").trim_start().to_owned(),
@@ -339,26 +339,6 @@ fn harms(fact: &WorldFact) -> bool {
             | WorldFact::MessageDropped { .. }
             | WorldFact::ClientKilled { .. }
     )
-}
-
-/// The one server or client that an act was done to.
-fn concerned(fact: &WorldFact) -> Option<Endpoint> {
-    match fact {
-        WorldFact::Crashed { server, .. }
-        | WorldFact::Restarted { server }
-        | WorldFact::RestartRefused { server, .. }
-        | WorldFact::TimerSet { server, .. }
-        | WorldFact::Wiped { server }
-        | WorldFact::ServerAdded { server } => Some((*server).into()),
-        WorldFact::Isolated { end: who }
-        | WorldFact::Rejoined { end: who }
-        | WorldFact::Paused { who }
-        | WorldFact::Resumed { who, .. } => Some(*who),
-        WorldFact::ClientStarted { client } | WorldFact::ClientKilled { client } => {
-            Some((*client).into())
-        }
-        _ => None,
-    }
 }
 
 /// A server's term or epoch, and what it is.

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use crate::client::ClientFact;
 use crate::explain::{Explain, Rule, Weight};
-use crate::ids::{Endpoint, EventId, ServerId};
+use crate::ids::{Endpoint, EventId, MessageId, ServerId};
 use crate::raft::{Index, MembershipFact, RaftFact, SnapshotFact};
 use crate::sentence::About;
 use crate::server::ServerFact;
@@ -212,7 +212,10 @@ pub(crate) fn about(record: &Record) -> About {
             };
         }
         Fact::Client(fact) => about_client(fact, &mut about),
-        Fact::World(fact) => about_world(fact, &mut about),
+        Fact::World(fact) => {
+            about.endpoints.extend(ends_of(fact));
+            about.message = message_of(fact);
+        }
     }
     about
 }
@@ -277,67 +280,43 @@ fn about_client(fact: &ClientFact, about: &mut About) {
     }
 }
 
-fn about_world(fact: &WorldFact, about: &mut About) {
-    match fact {
-        WorldFact::Crashed { server, .. }
-        | WorldFact::Restarted { server }
-        | WorldFact::RestartRefused { server, .. }
-        | WorldFact::TimerSet { server, .. }
-        | WorldFact::Wiped { server }
-        | WorldFact::DiskLatency { server, .. }
+/// The servers and clients that an act or a loss concerns.
+fn ends_of(fact: &WorldFact) -> Vec<Endpoint> {
+    match *fact {
+        WorldFact::DiskLatency { server, .. }
         | WorldFact::DiskBandwidth { server, .. }
         | WorldFact::DiskFull { server, .. }
         | WorldFact::ClockSet { server, .. }
         | WorldFact::ClockDrifts { server, .. }
-        | WorldFact::ServerAdded { server }
         | WorldFact::Reconfigured { server, .. }
         | WorldFact::ConfigurationWritten { server, .. }
-        | WorldFact::JointLeft { server } => about.endpoints.push((*server).into()),
-        WorldFact::Cut { from, to, .. } | WorldFact::Healed { from, to, .. } => {
-            about.endpoints.extend([*from, *to]);
-        }
-        WorldFact::MessageDropped {
-            message, from, to, ..
-        }
-        | WorldFact::MessageHeld {
-            message, from, to, ..
-        }
-        | WorldFact::MessageReleased {
-            message, from, to, ..
-        }
-        | WorldFact::MessageDied {
-            message, from, to, ..
-        } => {
-            about.endpoints.extend([*from, *to]);
-            about.message = Some(*message);
-        }
-        WorldFact::MessageDelayed { message, .. }
-        | WorldFact::MessageDoubled { message, .. }
-        | WorldFact::MessageHurried { message, .. } => about.message = Some(*message),
-        WorldFact::Isolated { end } | WorldFact::Rejoined { end } => about.endpoints.push(*end),
-        WorldFact::Partitioned { groups } => {
-            about.endpoints.extend(groups.iter().flatten().copied());
-        }
-        WorldFact::Paused { who }
-        | WorldFact::Resumed { who, .. }
-        | WorldFact::Requested { who, .. } => about.endpoints.push(*who),
-        WorldFact::ClientStarted { client }
-        | WorldFact::ClientKilled { client }
-        | WorldFact::AskedWhilePaused { client } => about.endpoints.push((*client).into()),
-        WorldFact::SessionTakenOver { client, from } => {
-            about
-                .endpoints
-                .extend([Endpoint::from(*client), Endpoint::from(*from)]);
-        }
+        | WorldFact::JointLeft { server } => vec![server.into()],
+        WorldFact::Cut { from, to, .. }
+        | WorldFact::Healed { from, to, .. }
+        | WorldFact::MessageDropped { from, to, .. }
+        | WorldFact::MessageHeld { from, to, .. }
+        | WorldFact::MessageReleased { from, to, .. }
+        | WorldFact::MessageDied { from, to, .. } => vec![from, to],
+        WorldFact::Partitioned { ref groups } => groups.concat(),
+        WorldFact::Requested { who, .. } => vec![who],
+        WorldFact::AskedWhilePaused { client } => vec![client.into()],
+        WorldFact::SessionTakenOver { client, from } => vec![client.into(), from.into()],
         WorldFact::LinkChanged {
             link: Some((from, to)),
-        } => {
-            about
-                .endpoints
-                .extend([Endpoint::from(*from), Endpoint::from(*to)]);
-        }
-        WorldFact::Started { .. }
-        | WorldFact::HealedAll
-        | WorldFact::LinkChanged { link: None } => {}
+        } => vec![from.into(), to.into()],
+        _ => Vec::from_iter(fact.process()),
+    }
+}
+
+const fn message_of(fact: &WorldFact) -> Option<MessageId> {
+    match *fact {
+        WorldFact::MessageDropped { message, .. }
+        | WorldFact::MessageHeld { message, .. }
+        | WorldFact::MessageReleased { message, .. }
+        | WorldFact::MessageDied { message, .. }
+        | WorldFact::MessageDelayed { message, .. }
+        | WorldFact::MessageDoubled { message, .. }
+        | WorldFact::MessageHurried { message, .. } => Some(message),
+        _ => None,
     }
 }

@@ -62,20 +62,19 @@ impl Act<'_> {
     /// The process that it stops or starts, with its verb.
     fn process(&self) -> Option<(Endpoint, Verbs)> {
         let Self::World(fact) = self else { return None };
-        Some(match **fact {
-            WorldFact::Crashed { server, .. } => (server.into(), ("crashes", "crash")),
-            WorldFact::Restarted { server } => (server.into(), ("starts", "start")),
-            WorldFact::ClientKilled { client } => (client.into(), ("dies", "die")),
-            WorldFact::ClientStarted { client } => (client.into(), ("starts", "start")),
-            WorldFact::Paused { who } => (who, ("is paused", "are paused")),
-            WorldFact::Resumed { who, .. } => (who, ("wakes up", "wake up")),
-            WorldFact::Isolated { end } => (end, ("is cut off", "are cut off")),
-            WorldFact::TimerSet {
-                server,
-                rings_in: Duration::ZERO,
-            } => (server.into(), ("times out", "time out")),
+        let verbs = match **fact {
+            WorldFact::Crashed { .. } => ("crashes", "crash"),
+            WorldFact::Restarted { .. } | WorldFact::ClientStarted { .. } => ("starts", "start"),
+            WorldFact::ClientKilled { .. } => ("dies", "die"),
+            WorldFact::Paused { .. } => ("is paused", "are paused"),
+            WorldFact::Resumed { .. } => ("wakes up", "wake up"),
+            WorldFact::Isolated { .. } => ("is cut off", "are cut off"),
+            WorldFact::TimerSet { rings_in, .. } if rings_in == Duration::ZERO => {
+                ("times out", "time out")
+            }
             _ => return None,
-        })
+        };
+        Some((fact.process()?, verbs))
     }
 
     /// Whether it stops or starts a process or a link.
