@@ -289,3 +289,17 @@ fn the_causal_past_does_not_blame_the_reader_for_a_command_of_the_script() {
     let starts = |words| causes.iter().any(|line| line.text.starts_with(words));
     assert!(starts("the script") && !starts("you"), "{causes:#?}");
 }
+
+#[test]
+fn the_story_names_the_script_before_its_rows_become_episodes() {
+    let mut player = Player::open("servers 3\nwait 10ms\npartition S1 | S2 S3").unwrap();
+    player.advance(quorumscope_core::time::Duration::from_millis(20));
+    player.run("crash S2").unwrap();
+    let rows = player.story(quorumscope_core::explain::Weight::Turn, 2);
+    assert_eq!(rows[0].line.text, "the script cut S1 off from S2 and S3");
+    let exact = rows[0].exact.as_deref();
+    assert_eq!(exact, Some("the script cut the network into S1 | S2 S3"));
+    assert_eq!(rows[1].line.text, "you crashed S2");
+    let episodes = player.episodes_of(rows.clone());
+    assert!(episodes.iter().map(|episode| &episode.row).eq(&rows));
+}

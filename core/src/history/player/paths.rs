@@ -205,16 +205,11 @@ impl Follower {
                 &player.branch().outcomes.writes,
             ),
             (Origin::Act, Some(moment)) => {
-                let wording = player.as_run().naming_the_script().plain_if(true);
-                PathView::of_act(
-                    trace,
-                    world,
-                    moment,
-                    Wording {
-                        world: Some(world),
-                        ..wording
-                    },
-                )
+                let wording = Wording {
+                    world: Some(world),
+                    ..player.as_run().key_wording()
+                };
+                PathView::of_act(trace, world, moment, wording)
             }
             (Origin::Chain, Some(moment)) => PathView::of_moment(trace, world, moment),
             (_, None) => PathView::default(),

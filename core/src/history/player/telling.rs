@@ -40,7 +40,7 @@ impl Player {
         self.as_run().episodes(view, rows)
     }
 
-    /// Rows of [`Self::story`] as episodes: a script's acts are told as the script's, and the reader's can be undone.
+    /// Rows of [`Self::story`] as episodes, in which the reader's acts can be undone.
     pub fn episodes_of(&self, rows: Vec<RowView>) -> Vec<Episode> {
         self.as_run().episodes_of(rows)
     }
@@ -212,7 +212,7 @@ impl Player {
     }
 
     /// The story up to now, folded, in the order in which it happened: the latest `rows` rows of what
-    /// weighs at least so much.
+    /// weighs at least so much. A script's acts are told as the script's.
     pub fn story(&self, least: Weight, rows: usize) -> Vec<RowView> {
         self.as_run().story(least, rows)
     }

@@ -113,12 +113,11 @@ fn steps(player: &Player) -> Vec<AccountStep> {
         _ => false,
     };
     let step = |(place, record): (usize, &Record)| {
-        let act = player
-            .as_run()
-            .naming_the_script()
-            .plain_if(true)
-            .act(record);
-        let text = act.unwrap_or_else(|| line_of(record).text);
+        // Only an act has no actor of its own, and only an act is told in plain words.
+        let text = match record.who {
+            None => player.as_run().key_wording().line(record).text,
+            Some(_) => line_of(record).text,
+        };
         let remark = correction(place).map(|right| format!(". Correct Raft would {right}"));
         AccountStep {
             time: record.time,

@@ -84,7 +84,7 @@ impl<'a> Run<'a> {
         let heard = newest.filter(|record| rows::is_heard(record, least));
         let mut records: Vec<_> = heard.take(limit * rows::FACTS_PER_ROW).collect();
         records.reverse();
-        self.wording().story(&records, least, limit)
+        self.naming_the_script().story(&records, least, limit)
     }
 }
 

@@ -21,9 +21,8 @@ use super::rows::{Group, fold};
 use crate::explain::Weight;
 use crate::ids::EventId;
 use crate::raft::RaftFact;
-use crate::sentence::listed;
 use crate::server::ServerFact;
-use crate::sim::{Fact, Record, World, WorldFact, rules};
+use crate::sim::{Fact, Record, World, rules};
 use crate::view::{LineView, RowView, line_of};
 use crate::zab::{Pair, ZabFact};
 
@@ -60,6 +59,11 @@ impl<'a> Run<'a> {
             ..self.wording()
         }
     }
+
+    /// The words of key moments and acts.
+    pub(crate) fn key_wording(self) -> Wording<'a> {
+        self.naming_the_script().plain_if(true)
+    }
 }
 
 impl<'a> Wording<'a> {
@@ -87,20 +91,17 @@ impl<'a> Wording<'a> {
         all.skip_while(is_later).take(MAX_SEARCHED)
     }
 
-    /// The words of an act with its actor. `None` for any other fact.
-    pub(crate) fn act(self, record: &Record) -> Option<String> {
-        let actor = || acts::actor(self.is_scripts(record.event));
+    /// The exact words of an act with its actor. `None` for any other fact.
+    fn act(self, record: &Record) -> Option<String> {
         match &record.fact {
-            Fact::World(WorldFact::Partitioned { groups })
-                if let (true, [one, other]) = (self.is_plain, &groups[..]) =>
-            {
-                let [few, many] = acts::sides(one, other).map(listed);
-                Some(format!("{} cut {few} off from {many}", actor()))
-            }
-            Fact::World(fact) => Some(fact.told_of(actor())),
-            Fact::Diagnosis(finding) => finding.told_of(actor()),
+            Fact::World(fact) => Some(fact.told_of(self.actor(record))),
+            Fact::Diagnosis(finding) => finding.told_of(self.actor(record)),
             _ => None,
         }
+    }
+
+    fn actor(self, act: &Record) -> &'static str {
+        acts::actor(self.is_scripts(act.event))
     }
 
     /// The latest `limit` rows of the `records` that weigh at least `least`.
@@ -149,7 +150,8 @@ impl<'a> Wording<'a> {
             && matches!(record.fact, Fact::Server(ServerFact::SessionExpired { .. }));
         let plain = self.is_plain.then(|| self.plain(record, session));
         let (plain_text, plain_why) = plain.flatten().unzip();
-        let exact = plain_text.is_some().then(|| own.text.clone());
+        let own_text = self.act(record).unwrap_or(own.text);
+        let exact = plain_text.is_some().then(|| own_text.clone());
         let is_variant = matches!(record.fact, Fact::Raft(_))
             && settings.is_some_and(|run| run.raft.algorithm.variant.is_some());
         let text = match (&record.fact, record.who, session) {
@@ -173,9 +175,9 @@ impl<'a> Wording<'a> {
                 format!("{who} raises {by}'s matchIndex to {through}")
             }
             _ if matches!(circumstance, Some(Circumstance::Stale(..))) => {
-                format!("{} (a stale read)", plain_text.unwrap_or(own.text))
+                format!("{} (a stale read)", plain_text.unwrap_or(own_text))
             }
-            _ => self.act(record).or(plain_text).unwrap_or(own.text),
+            _ => plain_text.unwrap_or(own_text),
         };
         let why = match circumstance {
             // A step joins its reason with "because", and a link's new settings are no cause.

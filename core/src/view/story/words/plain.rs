@@ -6,6 +6,7 @@ use crate::client::ClientFact;
 use crate::client::recipes::Progress;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::raft::RaftFact;
+use crate::sentence::listed;
 use crate::server::ServerFact;
 use crate::sim::{Fact, Record, WorldFact};
 use crate::view::story::record::news::Objection;
@@ -27,8 +28,12 @@ impl Wording<'_> {
     /// A key moment in words, where they differ from those of the step.
     pub(super) fn plain(self, record: &Record, session: Option<Session>) -> Option<Clauses> {
         Some(match (&record.fact, record.who) {
-            (Fact::World(WorldFact::Partitioned { groups }), _) if groups.len() == 2 => (self.act(record)?, None),
-_ if let Some((campaign, winner)) = Campaign::lost_by(record) => self.defeat(record, campaign, winner),
+            (Fact::World(WorldFact::Partitioned { groups }), _) if let [one, other] = &groups[..] => {
+                let [few, many] = acts::sides(one, other);
+                let (few, many) = (listed(few), listed(many));
+                (format!("{} cut {few} off from {many}", self.actor(record)), None)
+            }
+            _ if let Some((campaign, winner)) = Campaign::lost_by(record) => self.defeat(record, campaign, winner),
             (Fact::Server(ServerFact::SessionSilent { .. }), Some(server)) => (
                 format!("{server} proposes to end {}", session?),
                 Some("it has had no news of the client for the whole session timeout".into()),

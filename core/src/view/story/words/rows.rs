@@ -1,7 +1,7 @@
 //! The words of each kind of row, and the headline that comes from them.
 
 use super::plain::effect_words;
-use super::{Clauses, Wording, acts, recipes, writes};
+use super::{Clauses, acts, recipes, writes};
 use crate::client::{ClientFact, ConnectionEnd};
 use crate::explain::{Explain, Weight};
 use crate::raft::{ElectionReason, RaftFact};
@@ -72,17 +72,13 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// Rows of [`Self::story`] as episodes: a script's acts are told as the script's, and the reader's can be undone.
+    /// Rows of [`Self::story`] as episodes, in which the reader's acts can be undone.
     pub(crate) fn episodes_of(self, rows: Vec<RowView>) -> Vec<Episode> {
         let mut unclaimed = self.places_since(rows.first().map_or(Time::MAX, |row| row.line.time));
-        let episode = |mut row: RowView| {
-            let line = &mut row.line;
+        let episode = |row: RowView| {
+            let line = &row.line;
             let mut acts = self.records_of(line.event).filter(|act| act.who.is_none());
             let act = acts.find(|act| line.who.is_none() && about(act) == line.about);
-            if let (Some(act), 1) = (act, row.facts) {
-                let wording = self.naming_the_script().plain_if(row.exact.is_some());
-                line.text = wording.act(act).unwrap_or(std::mem::take(&mut line.text));
-            }
             let (is_caused, undo) = self.claim(line.event, &mut unclaimed);
             Episode {
                 is_asked: is_caused && line.who.is_none(),
@@ -92,10 +88,6 @@ impl<'a> Run<'a> {
             }
         };
         rows.into_iter().map(episode).collect()
-    }
-
-    fn key_wording(self) -> Wording<'a> {
-        self.naming_the_script().plain_if(true)
     }
 
     fn moments(self, group: &Group<'a>) -> Episode {
@@ -177,7 +169,7 @@ impl<'a> Run<'a> {
 
     fn writes(self, own: &WritesRow<'a>) -> Episode {
         let (world, wording) = (self.world, self.key_wording());
-        let actor = acts::actor(wording.is_scripts(own.act.event));
+        let actor = wording.actor(own.act);
         let (server, values) = (own.writes[0].server, writes::values(own.writes));
         let fate = writes::fate(world, own.writes, &own.fate, false);
         let clauses = (format!("{actor} asked {server} for {values}"), Some(fate));
