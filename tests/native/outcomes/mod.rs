@@ -303,3 +303,34 @@ fn the_story_names_the_script_before_its_rows_become_episodes() {
     let episodes = player.episodes_of(rows.clone());
     assert!(episodes.iter().map(|episode| &episode.row).eq(&rows));
 }
+
+#[test]
+fn a_recap_tells_faults_in_the_words_of_a_figure() {
+    for (lines, recap) in [
+        (
+            "partition S3 S4 S5 | S1 S2; request S3; request S3",
+            "S1 and S2 are cut off from S3, S4 and S5. Then S3 gets a request twice.",
+        ),
+        (
+            "partition S1 | S2 | S3 S4; heal all",
+            "The network separates S1 from S2 from S3 and S4. Then the network heals.",
+        ),
+        (
+            "pause S2; resume S2; isolate S2",
+            "S2 is paused. Then S2 wakes up. Then S2 is cut off.",
+        ),
+        (
+            "cut S1 -> S2; timeout S4",
+            "The link from S1 to S2 is cut. Then S4 times out.",
+        ),
+        (
+            "client A open; client A kill",
+            "Client A starts. Then A dies.",
+        ),
+    ] {
+        let mut player = Player::open("seed 3").unwrap();
+        run(&mut player, "until S3 leader");
+        run(&mut player, lines);
+        assert_eq!(player.recap().unwrap(), recap);
+    }
+}

@@ -48,7 +48,7 @@ impl Player {
     /// The latest acts up to now: `S1 gets a request. Then S1 crashes.`
     #[doc(hidden)]
     pub fn recap(&self) -> Option<String> {
-        acts::recap(self.as_run().commands)
+        acts::recap(self.as_run())
     }
 
     /// The time up to which the story lacks key moments, because the branch has had more than

@@ -11,7 +11,7 @@ use crate::sim::{Record, World};
 use crate::sorting::SharedSort;
 use crate::view::causes::{Entry, Message, Naming, Trace, Trigger};
 use crate::view::plain_line;
-use crate::view::story::words::writes;
+use crate::view::story::words::{steps::deletion, writes};
 
 impl Teller<'_> {
     pub(super) fn replication(&self, entry: &Entry, notifications: &[Placed]) -> Vec<Placed> {
@@ -236,20 +236,7 @@ impl Teller<'_> {
     }
 
     fn deletion(&self, entry: &Entry, server: ServerId, index: usize) -> Placed {
-        let (moment, name) = (&self.trace.moments[index], self.trace.naming.name(entry));
-        let (clause, why) = match self.trace.naming {
-            _ if moment.trigger == Trigger::Command => (
-                format!("{server} loses {name}"),
-                Some("it is down, and its disk has no copy".into()),
-            ),
-            Naming::Slot => (format!("{server} replaces its value for {name}"), None),
-            _ => (
-                format!("{server} deletes {name}"),
-                moment
-                    .fact(FactKind::Discard)
-                    .and_then(|record| plain_line(self.world, record).why),
-            ),
-        };
+        let (clause, why) = deletion(self.world, self.trace, entry, &[server.into()], index);
         (
             (index, Stage::Deletion),
             StepView::new(self.trace, index, server.into(), &clause).because(why),

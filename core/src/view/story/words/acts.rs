@@ -2,11 +2,10 @@
 
 use std::fmt::Display;
 
-use super::recipes;
+use super::{Run, recipes, steps};
 use crate::client::recipes::Call;
-use crate::ids::ClientId;
-use crate::script::ast::Timed;
-use crate::script::{ClientAction, Command, Disk, EndpointRef, Timers};
+use crate::ids::{ClientId, Endpoint};
+use crate::script::{ClientAction, Command, Disk, Timers};
 use crate::sentence::{listed, verb};
 use crate::view::sentence;
 use crate::zookeeper::Request;
@@ -119,11 +118,13 @@ pub(super) fn request_of(command: &Command, client: ClientId) -> String {
     request.unwrap_or(&line).to_owned()
 }
 
-/// The latest acts: `S1 gets a request. Then S1 crashes.` The words come from the commands alone, so they give no outcome away.
-pub(crate) fn recap(commands: &[Timed]) -> Option<String> {
-    let repeats = commands.chunk_by(|one, next| one.command == next.command);
+/// The latest acts: `S1 gets a request. Then S1 crashes.` The words tell only what was done, so they give no outcome away.
+pub(crate) fn recap(run: Run<'_>) -> Option<String> {
+    let repeats = (run.commands).chunk_by(|one, next| one.command == next.command);
+    let mut place = run.commands.len();
     let mut clauses = repeats.rev().filter_map(|same| {
-        let clause = recapped(&same[0].command)?;
+        place -= same.len();
+        let clause = recapped(&same[0].command).or_else(|| steps::faults(run, place))?;
         Some(match same.len() {
             1 => clause,
             2 => format!("{clause} twice"),
@@ -136,18 +137,14 @@ pub(crate) fn recap(commands: &[Timed]) -> Option<String> {
     Some(sentence(&format!("{lead}{acts}")))
 }
 
-/// `None` for a command that the recap leaves out.
+/// `None` for a command that the recap leaves out, or tells in the words of a figure's step.
 fn recapped(command: &Command) -> Option<String> {
     Some(match command {
         Command::DirectWrite { server } | Command::NamedWrite { server, .. } => {
             format!("{server} gets a request")
         }
-        Command::Crash { server, .. } => format!("{server} crashes"),
         Command::Restart { server } => format!("{server} restarts"),
         Command::RestartAll => "all crashed servers restart".into(),
-        Command::Pause { endpoint } => format!("{endpoint} is paused"),
-        Command::Resume { endpoint } => format!("{endpoint} wakes up"),
-        Command::TimeOut { server } => format!("{server} times out"),
         Command::Timers(Timers::Align) => "the election timers are aligned".into(),
         Command::Timers(Timers::Spread) => "the election timers are spread out".into(),
         Command::Wipe { server } => format!("{server}'s disk is wiped"),
@@ -159,15 +156,9 @@ fn recapped(command: &Command) -> Option<String> {
             server,
             disk: Disk::Ok,
         } => format!("{server}'s disk works normally"),
-        Command::Isolate { endpoint } => format!("{endpoint} is cut off"),
-        Command::Partition { groups } => partition(groups)?,
-        Command::Cut { from, to, both } => link(from, to, *both, "is cut"),
         Command::Heal { from, to, both } => link(from, to, *both, "heals"),
         Command::HealEndpoint { endpoint } => format!("{endpoint}'s links heal"),
-        Command::HealAll => "the network heals".into(),
-        Command::Drop { .. } => "a message is lost".into(),
         Command::Hold { .. } | Command::Delay { .. } => "a message is held up".into(),
-        Command::Release { .. } => "a held message moves on".into(),
         Command::Duplicate { .. } => "a message is duplicated".into(),
         Command::Add { server } => format!("a new server, {server}, starts"),
         Command::Reconfigure { voters, .. } => {
@@ -176,10 +167,6 @@ fn recapped(command: &Command) -> Option<String> {
         Command::Call { client, .. } => {
             format!("{client} calls “{}”", request_of(command, *client))
         }
-        Command::Client {
-            client,
-            action: ClientAction::Kill,
-        } => format!("{client} dies"),
         Command::Client {
             client,
             action: ClientAction::Open { .. },
@@ -194,13 +181,13 @@ fn recapped(command: &Command) -> Option<String> {
     })
 }
 
-/// Both sides are named, because a server in no group keeps all its links.
-fn partition(groups: &[Vec<EndpointRef>]) -> Option<String> {
+/// All sides are named, because a server in no group keeps all its links.
+pub(super) fn partition(groups: &[Vec<Endpoint>]) -> String {
     let [one, other] = groups else {
-        return (groups.len() > 2)
-            .then(|| format!("the network splits into {} groups", groups.len()));
+        let groups: Vec<_> = groups.iter().map(|group| listed(group)).collect();
+        return format!("the network separates {}", groups.join(" from "));
     };
     let [few, many] = sides(one, other);
     let (are, few, many) = (verb(few.len(), "is", "are"), listed(few), listed(many));
-    Some(format!("{few} {are} cut off from {many}"))
+    format!("{few} {are} cut off from {many}")
 }

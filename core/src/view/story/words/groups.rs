@@ -1,6 +1,6 @@
 //! The words for several facts that share a row: `S1, S2 and S4 append entry 3`.
 
-use super::Clauses;
+use super::{Clauses, incidents::CONFLICT};
 use crate::contract::gated;
 use crate::explain::Explain;
 use crate::ids::{Endpoint, Zxid};
@@ -52,10 +52,10 @@ pub(super) fn clauses(group: &Group<'_>) -> Option<Clauses> {
             return Some((text, Some(why)));
         }
         _ if is_one_actor || is_expiry(group.first()) => return None,
-        _ if let Fact::Raft(RaftFact::Truncated { leader, .. }) = first => {
-            let why = format!("{leader}'s log has something else there");
-            (format!("delete {}", span(first, first)?), Some(why))
-        }
+        _ if let Fact::Raft(RaftFact::Truncated { .. }) = first => (
+            format!("delete {}", span(first, first)?),
+            Some(CONFLICT.into()),
+        ),
         _ if let Some(verb) = plural(first) => (verb, None),
         _ => return Some((format!("each of {who} {}", first.what()), None)),
     };

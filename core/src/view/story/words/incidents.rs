@@ -8,6 +8,9 @@ use crate::view::causes::Naming;
 use crate::view::story::record::Campaign;
 use crate::view::story::record::news::{Deadlock, Detail, EpochEnd, Incident, Method, Objection};
 
+/// Why Raft's followers delete entries.
+pub(super) const CONFLICT: &str = "the leader's log has something else there";
+
 impl Wording<'_> {
     pub(super) fn incident(self, incident: &Incident) -> Clauses {
         let (record, who) = (&incident.record, listed(incident.record.who.as_slice()));
@@ -30,7 +33,7 @@ impl Wording<'_> {
                     writes => writes::scattered_values(writes),
                 };
                 let why = match cut.method {
-                    Method::AppendEntries => "its leader's log has something else there",
+                    Method::AppendEntries => CONFLICT,
                     Method::Trunc => "its leader has told it to cut its log back (TRUNC)",
                     Method::Snap => {
                         "its leader has a different history, and replaces the log with a snapshot (SNAP)"

@@ -1,8 +1,8 @@
 //! The steps of a figure, and their words. `history/player/direction` chooses among them before any is worded.
 
-use super::Clauses;
-use super::acts::{link, request_of};
+use super::acts::{link, partition, request_of};
 use super::groups::again;
+use super::{Clauses, plain_line};
 use crate::concern::Applied;
 use crate::explain::Explain;
 use crate::gist::FactKind;
@@ -13,7 +13,7 @@ use crate::sim::{DirectWrite, Fact, World, WorldFact};
 use crate::spec::Ability;
 use crate::time::Duration;
 use crate::view::NewsKind;
-use crate::view::causes::{Entry, Request, Trace};
+use crate::view::causes::{Entry, Moment, Naming, Request, Trace, Trigger};
 use crate::view::path::commit_words;
 use crate::view::story::{Run, rows::Group};
 
@@ -119,10 +119,7 @@ impl Act<'_> {
             Self::Write(write) => format!("{} is asked for {}", write.server, write.assignment),
             Self::World(WorldFact::HealedAll) => "the network heals".to_owned(),
             Self::World(WorldFact::Cut { from, to, both }) => link(from, to, *both, "is cut"),
-            Self::World(WorldFact::Partitioned { groups }) => {
-                let groups: Vec<_> = groups.iter().map(|group| listed(group)).collect();
-                format!("the network separates {}", groups.join(" from "))
-            }
+            Self::World(WorldFact::Partitioned { groups }) => partition(groups),
             Self::World(WorldFact::MessageDropped { kind, from, to, .. }) => {
                 format!("{kind} from {from} to {to} is lost")
             }
@@ -150,6 +147,20 @@ fn acts(acts: &[Act<'_>]) -> String {
     }
 }
 
+/// What the command at `place` has done to processes or to the network, for the recap before a question.
+pub(super) fn faults(run: Run<'_>, place: usize) -> Option<String> {
+    let execution = &run.executions[place];
+    let records = run.moments.until(execution.last);
+    let mut own = records.take_while(|record| execution.covers(record.event));
+    own.find_map(|record| {
+        let Fact::World(fact) = &record.fact else {
+            return None;
+        };
+        let act = Act::World(fact);
+        (act.process().is_some() || act.network_label().is_some()).then(|| acts(&[act]))
+    })
+}
+
 /// The subjects of those acts that have the verb of the first, and that verb.
 fn together<'a>(
     acts: &[Act<'a>],
@@ -164,8 +175,14 @@ fn together<'a>(
 }
 
 impl Step<'_> {
-    /// `actors` begin with the one that acts.
-    pub(crate) fn clauses(&self, run: Run<'_>, trace: &Trace, actors: &[Endpoint]) -> Clauses {
+    /// `actors` begin with the one that acts, and the step is true from `moment` on.
+    pub(crate) fn clauses(
+        &self,
+        run: Run<'_>,
+        trace: &Trace,
+        actors: &[Endpoint],
+        moment: usize,
+    ) -> Clauses {
         let (request, entry, stage) = match *self {
             Self::Acts(ref all) => return (acts(all), None),
             Self::Facts(ref group) => return facts(run, trace, group),
@@ -186,9 +203,10 @@ impl Step<'_> {
             }
             EntryStage::Committed => return commit(run.world, trace, request, entry, &call),
             EntryStage::Copied => None,
-            EntryStage::Deleted => (run.world.settings().rules.truncate_only_on_conflict)
-                .then_some("the leader's log does not have it"),
-            EntryStage::Forgotten => Some("it is not on disk"),
+            EntryStage::Deleted | EntryStage::Forgotten => {
+                let (clause, why) = deletion(run.world, trace, entry, actors, moment);
+                return (format!("{clause}, {call}"), why);
+            }
             EntryStage::Applied => Some("only now does it know that the entry is committed"),
         };
         let servers = conjugate(actors, stage.verbs());
@@ -207,7 +225,42 @@ impl Step<'_> {
     }
 }
 
+/// How `servers` lose their copies of an entry, for a path or a figure. `moment` is that of the last loss.
+pub(crate) fn deletion(
+    world: &World,
+    trace: &Trace,
+    entry: &Entry,
+    servers: &[Endpoint],
+    moment: usize,
+) -> Clauses {
+    let moment = &trace.moments[moment];
+    let stage = EntryStage::of_loss(moment);
+    let (verbs, why) = match moment.fact(FactKind::Discard) {
+        _ if stage == EntryStage::Forgotten => (stage.verbs(), Some("it is not on disk".into())),
+        _ if trace.naming == Naming::Slot => {
+            (("replaces its value for", "replace their values for"), None)
+        }
+        Some(record) if servers.len() == 1 => (stage.verbs(), plain_line(world, record).why),
+        _ => {
+            let has_conflict = world.settings().rules.truncate_only_on_conflict;
+            (
+                stage.verbs(),
+                has_conflict.then(|| "the leader's log does not have it".into()),
+            )
+        }
+    };
+    let name = trace.naming.name(entry);
+    (format!("{} {name}", conjugate(servers, verbs)), why)
+}
+
 impl EntryStage {
+    pub(crate) fn of_loss(moment: &Moment) -> Self {
+        match moment.trigger {
+            Trigger::Command if !moment.has(FactKind::Discard) => Self::Forgotten,
+            _ => Self::Deleted,
+        }
+    }
+
     const fn verbs(self) -> Verbs {
         match self {
             Self::Proposed | Self::Retried | Self::Copied => ("appends", "append"),
