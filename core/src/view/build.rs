@@ -48,7 +48,8 @@ impl Default for Scope {
 
 impl Scope {
     /// `count` entries of each log from the index `first` on, and no details.
-    pub(crate) const fn of_log(first: u64, count: u64) -> Self {
+    #[doc(hidden)]
+    pub const fn of_log(first: u64, count: u64) -> Self {
         Self {
             log: (first, count),
             details: false,

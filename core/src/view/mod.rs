@@ -66,6 +66,8 @@ use crate::time::{Duration, Time};
 
 pub use crate::concern::EntryId;
 pub use crate::message_kinds::Family;
+#[doc(hidden)]
+pub use crate::sentence::decimal;
 pub use crate::sentence::{About, Part, Sentence, Topic, Urgency};
 pub use crate::sim::ground::leader_of;
 pub use actual::what_is_so;

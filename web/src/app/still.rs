@@ -215,10 +215,7 @@ impl Still {
     pub fn log(&self, width: f64) -> Option<String> {
         let end = end_of(&self.view);
         let window = LogWindow::default().fitted(strip::columns(width, end), end);
-        let scope = Scope {
-            log: (window.first, window.count),
-            details: false,
-        };
+        let scope = Scope::of_log(window.first, window.count);
         let view = Rc::new(self.model.player().view(&scope));
         let (lit, on, on_scroll) = (self.lit.clone(), Callback::noop(), Callback::noop());
         let part = html! {

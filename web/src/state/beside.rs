@@ -182,10 +182,7 @@ impl Beside {
     fn halt(&self, model: &mut Model) {
         let twin = self.other.player();
         model.seek(twin.now());
-        let scope = Scope {
-            log: (1, 0),
-            details: false,
-        };
+        let scope = Scope::of_log(1, 0);
         let violations = twin.view(&scope).violations;
         model.notify(Notice {
             title: format!("{} violates an invariant.", self.shown.twin.title()),
@@ -398,10 +395,7 @@ fn compared(other: &Other, model: &Model) -> Compared {
             .map(branch_name)
             .collect(),
     };
-    let scope = Scope {
-        log: (1, 0),
-        details: false,
-    };
+    let scope = Scope::of_log(1, 0);
     let episodes = players.map(|player| player.episodes(&player.view(&scope), ROWS));
     let first = model.player();
     Compared {

@@ -16,10 +16,7 @@ pub(crate) fn pane_query(separator: char, show: &str, run: &Player) -> String {
     if show.split_whitespace().any(|word| word == CLIENTS) {
         return format!("{separator}pane={CLIENTS}");
     }
-    let view = run.view(&Scope {
-        log: (1, 0),
-        details: false,
-    });
+    let view = run.view(&Scope::of_log(1, 0));
     let tabs = Pane::tabs(&view, has_load(run.world()), Form::of(run.world()));
     let mut shown = show.split_whitespace().filter_map(Pane::named);
     match shown.find(|pane| tabs.contains(pane)) {

@@ -7,7 +7,7 @@ use quorumscope_core::time::Duration;
 use quorumscope_core::view::poll::{self, Answer, answers, quorums};
 use quorumscope_core::view::{
     ClientStatus, ClientView, DeathView, LinkView, MessageView, ServerView, SystemView, TimerView,
-    View,
+    View, decimal,
 };
 use quorumscope_core::zab::Phase;
 
@@ -317,13 +317,6 @@ fn one_way(from: Endpoint, to: Endpoint) -> String {
 
 fn millis(time: Duration) -> String {
     format!("{} ms", decimal(time.as_micros(), 3))
-}
-
-/// A number of units in the last of so many places after the point, without needless zeros.
-fn decimal(units: u64, places: usize) -> String {
-    let one = 10_u64.pow(places as u32);
-    let text = format!("{}.{:0places$}", units / one, units % one);
-    text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
 fn of_message(view: &View, message: &MessageView) -> String {

@@ -190,10 +190,7 @@ impl Model {
     }
 
     fn waiting_requests(&self) -> usize {
-        let view = self.player.view(&Scope {
-            log: (1, 0),
-            details: false,
-        });
+        let view = self.player.view(&Scope::of_log(1, 0));
         let operations = view.clients.iter().flat_map(|client| &client.operations);
         operations
             .filter(|operation| operation.answered.is_none())

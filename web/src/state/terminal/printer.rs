@@ -297,10 +297,7 @@ impl Printer {
 
     /// The client's latest operations, and whether it is paused.
     fn operations(&self, world: &World) -> (Vec<OperationView>, bool) {
-        let scope = Scope {
-            log: (1, 0),
-            details: false,
-        };
+        let scope = Scope::of_log(1, 0);
         let mut clients = View::of(world, &scope).clients.into_iter();
         let own = clients.find(|client| client.id == self.client);
         own.map(|client| (client.operations, client.paused))

@@ -4,7 +4,7 @@ use std::fmt;
 
 use super::groups::transactions;
 use crate::explain::Explain;
-use crate::sentence::listed;
+use crate::sentence::{decimal, listed};
 use crate::sim::{Abandonment, Fact, LinkSettings, Record, WorldFact};
 use crate::view::coordination::knowledge::conflict;
 use crate::view::story::record::{Circumstance, Session};
@@ -105,11 +105,4 @@ pub(super) fn link_words(link: &LinkSettings, usual: &LinkSettings) -> String {
         return "it now has its usual speed".into();
     }
     clauses.join(", and ")
-}
-
-/// A number whose last `places` digits follow the point, without trailing zeros.
-fn decimal(number: u64, places: u32) -> String {
-    let (unit, width) = (10_u64.pow(places), places as usize);
-    let text = format!("{}.{:0width$}", number / unit, number % unit);
-    text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }

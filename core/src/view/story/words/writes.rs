@@ -2,7 +2,7 @@
 
 use crate::base::direct::path_of;
 use crate::ids::{Endpoint, Zxid};
-use crate::sentence::{listed, verb};
+use crate::sentence::{entries, listed, verb};
 use crate::sim::{DirectWrite, World};
 use crate::spec::Ability;
 use crate::view::causes::Naming;
@@ -131,10 +131,7 @@ pub(crate) fn fate(
 /// `entries 2 to 4`, or `⟨1, 1⟩`.
 fn places(naming: Naming, writes: &[DirectWrite]) -> String {
     match (naming, writes) {
-        (Naming::Index, [_, _, ..]) => format!(
-            "entries {}",
-            span(writes, |write| write.entry.position.to_string())
-        ),
+        (Naming::Index, [first, .., last]) => entries(first.entry.position, last.entry.position),
         _ => span(writes, |write| naming.name_at(write.entry.position)),
     }
 }
