@@ -10,7 +10,8 @@ use quorumscope_core::view::{Family, MessageView, View};
 use yew::prelude::*;
 
 use super::signs::{self, SIGNS, Sign};
-use super::{message, scene};
+use super::{LEGEND_ROW, LEGEND_TOP, message, scene};
+use crate::svg::{number::num, pen::css};
 use crate::widgets::words::Term;
 
 /// What a row explains.
@@ -220,7 +221,12 @@ fn List(props: &ListProps) -> Html {
             </li>
         }
     };
-    html! { <ul class="legend" aria-label="Legend">{ for props.rows.iter().enumerate().map(row) }</ul> }
+    let style = format!(
+        "--legend-top:{}px;--legend-row:{}px",
+        num(LEGEND_TOP),
+        num(LEGEND_ROW)
+    );
+    html! { <ul class="legend" aria-label="Legend" ~style={css(style)}>{ for props.rows.iter().enumerate().map(row) }</ul> }
 }
 
 #[cfg(test)]

@@ -138,7 +138,7 @@ pub(super) fn tab_index(stop: bool) -> &'static str {
     if stop { "0" } else { "-1" }
 }
 
-/// Where the legend begins and how high a row of it is, as the style sheet has it.
+/// Where the legend begins and how high a row of it is, in pixels.
 const LEGEND_TOP: f64 = 12.0;
 const LEGEND_ROW: f64 = 22.0;
 
