@@ -11,7 +11,7 @@ use crate::sim::{Record, World};
 use crate::sorting::SharedSort;
 use crate::view::causes::{Entry, Message, Naming, Trace, Trigger};
 use crate::view::plain_line;
-use crate::view::story::words::{steps::deletion, writes};
+use crate::view::story::words::{steps::EntryStage, writes};
 
 impl Teller<'_> {
     pub(super) fn replication(&self, entry: &Entry, notifications: &[Placed]) -> Vec<Placed> {
@@ -236,11 +236,15 @@ impl Teller<'_> {
     }
 
     fn deletion(&self, entry: &Entry, server: ServerId, index: usize) -> Placed {
-        let (clause, why) = deletion(self.world, self.trace, entry, &[server.into()], index);
-        (
-            (index, Stage::Deletion),
-            StepView::new(self.trace, index, server.into(), &clause).because(why),
-        )
+        let (trace, name) = (self.trace, self.trace.naming.name(entry));
+        let (action, why) = match EntryStage::of_loss(trace, index) {
+            EntryStage::Deleted(_) if trace.naming == Naming::Slot => {
+                (format!("{server} replaces its value for"), None)
+            }
+            stage => stage.words(self.world, trace, &[server.into()]),
+        };
+        let step = StepView::new(trace, index, server.into(), &format!("{action} {name}"));
+        ((index, Stage::Deletion), step.because(why))
     }
 }
 

@@ -370,8 +370,7 @@ impl Rehearsal {
         let mut cursor = beginning.clone();
         let cue = |(row, tense): (&Row<'_>, &str)| {
             while cursor.world().event() < trace.moments[row.moment()].event && cursor.step() {}
-            let actors = &row.about.endpoints;
-            let (text, why) = (row.step).clauses(player.as_run(), trace, actors, row.moment());
+            let (text, why) = (row.step).clauses(player.as_run(), trace, &row.about.endpoints);
             let clauses = [Some(format!("{tense}{text}")), why].into_iter().flatten();
             let sentences = clauses.map(|clause| Part::of_clause(&clause)).collect();
             Cue {

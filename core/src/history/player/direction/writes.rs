@@ -94,7 +94,7 @@ impl<'a> Write<'a> {
         let moments: Vec<_> = recent.map(|(_, moment)| *moment).collect();
         let stage = match kind {
             FactKind::Append => EntryStage::Copied,
-            _ => EntryStage::of_loss(&self.trace.moments[*moments.last()?]),
+            _ => EntryStage::of_loss(self.trace, *moments.last()?),
         };
         let mut row = self.row(kind, stage, *moments.first()?);
         (row.moments, row.about.endpoints) = (moments, who);

@@ -13,7 +13,7 @@ use crate::sim::{DirectWrite, Fact, World, WorldFact};
 use crate::spec::Ability;
 use crate::time::Duration;
 use crate::view::NewsKind;
-use crate::view::causes::{Entry, Moment, Naming, Request, Trace, Trigger};
+use crate::view::causes::{Entry, Request, Trace, Trigger};
 use crate::view::path::commit_words;
 use crate::view::story::{Run, rows::Group};
 
@@ -34,7 +34,8 @@ pub(crate) enum EntryStage {
     /// The client's server has passed the request on again.
     Retried,
     Copied,
-    Deleted,
+    /// The moment is that of the last deletion.
+    Deleted(usize),
     /// A crash has taken a copy that was not on disk.
     Forgotten,
     Committed,
@@ -175,14 +176,8 @@ fn together<'a>(
 }
 
 impl Step<'_> {
-    /// `actors` begin with the one that acts, and the step is true from `moment` on.
-    pub(crate) fn clauses(
-        &self,
-        run: Run<'_>,
-        trace: &Trace,
-        actors: &[Endpoint],
-        moment: usize,
-    ) -> Clauses {
+    /// `actors` begin with the one that acts.
+    pub(crate) fn clauses(&self, run: Run<'_>, trace: &Trace, actors: &[Endpoint]) -> Clauses {
         let (request, entry, stage) = match *self {
             Self::Acts(ref all) => return (acts(all), None),
             Self::Facts(ref group) => return facts(run, trace, group),
@@ -194,23 +189,19 @@ impl Step<'_> {
         };
         let (name, leader) = (trace.naming.name(entry), entry.leader);
         let call = format!("{}'s `{}`", request.id.client, request.operation.text);
-        let why = match stage {
-            EntryStage::Proposed => return (format!("{leader} appends {call} as {name}"), None),
+        match stage {
+            EntryStage::Proposed => (format!("{leader} appends {call} as {name}"), None),
             EntryStage::Retried => {
                 let text = format!("{leader} appends {call} again as {name}");
                 let why = "the client's server has passed it on a second time";
-                return (text, Some(why.into()));
+                (text, Some(why.into()))
             }
-            EntryStage::Committed => return commit(run.world, trace, request, entry, &call),
-            EntryStage::Copied => None,
-            EntryStage::Deleted | EntryStage::Forgotten => {
-                let (clause, why) = deletion(run.world, trace, entry, actors, moment);
-                return (format!("{clause}, {call}"), why);
+            EntryStage::Committed => commit(run.world, trace, request, entry, &call),
+            _ => {
+                let (servers, why) = stage.words(run.world, trace, actors);
+                (format!("{servers} {name}, {call}"), why)
             }
-            EntryStage::Applied => Some("only now does it know that the entry is committed"),
-        };
-        let servers = conjugate(actors, stage.verbs());
-        (format!("{servers} {name}, {call}"), why.map(String::from))
+        }
     }
 
     /// A few words for its button.
@@ -225,46 +216,37 @@ impl Step<'_> {
     }
 }
 
-/// How `servers` lose their copies of an entry, for a path or a figure. `moment` is that of the last loss.
-pub(crate) fn deletion(
-    world: &World,
-    trace: &Trace,
-    entry: &Entry,
-    servers: &[Endpoint],
-    moment: usize,
-) -> Clauses {
-    let moment = &trace.moments[moment];
-    let stage = EntryStage::of_loss(moment);
-    let (verbs, why) = match moment.fact(FactKind::Discard) {
-        _ if stage == EntryStage::Forgotten => (stage.verbs(), Some("it is not on disk".into())),
-        _ if trace.naming == Naming::Slot => {
-            (("replaces its value for", "replace their values for"), None)
-        }
-        Some(record) if servers.len() == 1 => (stage.verbs(), plain_line(world, record).why),
-        _ => {
-            let has_conflict = world.settings().rules.truncate_only_on_conflict;
-            (
-                stage.verbs(),
-                has_conflict.then(|| "the leader's log does not have it".into()),
-            )
-        }
-    };
-    let name = trace.naming.name(entry);
-    (format!("{} {name}", conjugate(servers, verbs)), why)
-}
-
 impl EntryStage {
-    pub(crate) fn of_loss(moment: &Moment) -> Self {
-        match moment.trigger {
-            Trigger::Command if !moment.has(FactKind::Discard) => Self::Forgotten,
-            _ => Self::Deleted,
+    /// How a server has lost its copy at `moment`.
+    pub(crate) fn of_loss(trace: &Trace, moment: usize) -> Self {
+        let own = &trace.moments[moment];
+        match own.trigger {
+            Trigger::Command if !own.has(FactKind::Discard) => Self::Forgotten,
+            _ => Self::Deleted(moment),
         }
+    }
+
+    /// What `servers` do with their copies of an entry, and why. Paths and figures share these words.
+    pub(crate) fn words(self, world: &World, trace: &Trace, servers: &[Endpoint]) -> Clauses {
+        let discard = |moment: usize| trace.moments[moment].fact(FactKind::Discard);
+        let why = match self {
+            Self::Deleted(moment) if let ([_], Some(record)) = (servers, discard(moment)) => {
+                plain_line(world, record).why
+            }
+            Self::Deleted(_) if world.settings().rules.truncate_only_on_conflict => {
+                Some("the leader's log does not have it".into())
+            }
+            Self::Forgotten => Some("it is not on disk".into()),
+            Self::Applied => Some("only now does it know that the entry is committed".into()),
+            _ => None,
+        };
+        (conjugate(servers, self.verbs()), why)
     }
 
     const fn verbs(self) -> Verbs {
         match self {
             Self::Proposed | Self::Retried | Self::Copied => ("appends", "append"),
-            Self::Deleted => ("deletes", "delete"),
+            Self::Deleted(_) => ("deletes", "delete"),
             Self::Forgotten => ("loses", "lose"),
             Self::Committed => ("commits", "commit"),
             Self::Applied => ("applies", "apply"),
