@@ -33,7 +33,8 @@ impl<T> SharedSort<T> for [T] {
 }
 
 /// The items in ascending order, each of them once.
-pub(crate) fn distinct<T: Ord>(items: impl IntoIterator<Item = T>) -> Vec<T> {
+#[doc(hidden)]
+pub fn distinct<T: Ord>(items: impl IntoIterator<Item = T>) -> Vec<T> {
     let mut items = Vec::from_iter(items);
     items.shared_sort();
     items.dedup();

@@ -168,6 +168,13 @@ impl<'a> Ground<'a> {
     }
 }
 
+impl World {
+    /// Whether a running server takes `leader` for its leader.
+    pub(crate) fn is_led_by(&self, id: ServerId, leader: ServerId) -> bool {
+        self.outline(id).and_then(|server| server.leader) == Some(leader)
+    }
+}
+
 /// The server that leads, as an onlooker would say: of those that run and lead, the one of the
 /// highest term or epoch.
 pub fn leader_of(world: &World) -> Option<ServerId> {

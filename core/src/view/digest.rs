@@ -18,10 +18,7 @@ use crate::zookeeper::DataTree;
 /// The digest of servers, logs, znodes, clients and cut links, version 1. Unlike [`World::digest`], it is the same in
 /// every release that shows the same state.
 pub fn digest_of(world: &World) -> Digest {
-    let scope = Scope {
-        details: false,
-        ..Scope::default()
-    };
+    let scope = Scope::of_log(1, u64::MAX);
     let mut view = View::of(world, &scope);
     let mut hasher = Hasher(Sha1::new());
     hasher.line(format_args!(

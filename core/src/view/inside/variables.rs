@@ -233,10 +233,7 @@ fn of_paxos(world: &World, server: ServerId) -> Option<Vec<Variable>> {
 
 /// A small system has states and records. Another service lists its own rows.
 fn of_system(world: &World, node: &Node) -> Vec<Variable> {
-    let scope = Scope {
-        details: false,
-        ..Scope::default()
-    };
+    let scope = Scope::of_log(1, u64::MAX);
     let view = View::of(world, &scope);
     let Some(server) = view.servers.get(node.id().position()) else {
         return Vec::new();

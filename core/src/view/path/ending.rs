@@ -228,7 +228,6 @@ fn place(trace: &Trace, entry: &Entry) -> String {
 
 fn committed(trace: &Trace, subject: &str, entries: &[&Entry]) -> Option<Finding> {
     let committed = || entries.iter().filter(|entry| entry.commit().is_some());
-    let found = |effect, entry: &Entry, text| Some((effect, Some(entry.id), entry.commit(), text));
     let done: Vec<_> = committed()
         .filter(|entry| entry.result == Some(Applied::Done))
         .collect();
@@ -254,36 +253,23 @@ fn committed(trace: &Trace, subject: &str, entries: &[&Entry]) -> Option<Finding
     let (decided, open): (Vec<&&Entry>, Vec<_>) =
         committed().partition(|entry| entry.result.is_some());
     for entry in decided.into_iter().chain(open) {
-        let opening = format!("{subject} was committed {}", place(trace, entry));
-        match entry.result {
-            Some(Applied::Refused(error)) => {
-                return found(
-                    Effect::Refused,
-                    entry,
-                    format!("{opening}, but refused with {error}. It changed nothing."),
-                );
-            }
-            Some(Applied::Unchanged) => {
-                return found(
-                    Effect::Unchanged,
-                    entry,
-                    format!("{opening}, and changed nothing."),
-                );
-            }
+        let (effect, rest) = match entry.result {
+            Some(Applied::Refused(error)) => (
+                Effect::Refused,
+                format!(", but refused with {error}. It changed nothing"),
+            ),
+            Some(Applied::Unchanged) => (Effect::Unchanged, ", and changed nothing".into()),
             // Raft applies every other request at once.
-            None if trace.naming == Naming::Index => {
-                return found(
-                    Effect::Unstated,
-                    entry,
-                    format!("{opening}. That entry only begins the change of members."),
-                );
-            }
+            None if trace.naming == Naming::Index => (
+                Effect::Unstated,
+                ". That entry only begins the change of members".into(),
+            ),
             // A slot can wait for an earlier one.
-            None => {
-                return found(Effect::Open, entry, format!("{opening}."));
-            }
-            Some(Applied::Done | Applied::Duplicate) => {}
-        }
+            None => (Effect::Open, String::new()),
+            Some(Applied::Done | Applied::Duplicate) => continue,
+        };
+        let text = format!("{subject} was committed {}{rest}.", place(trace, entry));
+        return Some((effect, Some(entry.id), entry.commit(), text));
     }
     None
 }

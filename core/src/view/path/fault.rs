@@ -16,7 +16,7 @@ use crate::spec::Ability;
 use crate::view::causes::{Message, Request, Trace, Trigger};
 use crate::view::story::rows::{fold, is_told};
 use crate::view::story::words::Wording;
-use crate::view::{line_of, state_of};
+use crate::view::{state_of, story::line::about};
 
 const MAX_REQUESTS: usize = 3;
 
@@ -330,8 +330,7 @@ impl Fault<'_> {
                 };
                 // A lease of etcd has no owner. It counts if the act names a client.
                 let named = || {
-                    line_of(moments[self.start].fact(FactKind::Act)?)
-                        .about
+                    about(moments[self.start].fact(FactKind::Act)?)
                         .endpoints
                         .into_iter()
                         .find(|end| {

@@ -128,11 +128,7 @@ impl<'a> Ground<'a> {
 
     /// Whether a server takes `leader` for its leader, and can help it.
     pub(super) fn follows(self, id: ServerId, leader: ServerId) -> bool {
-        self.obstacle(leader, id).is_none()
-            && self
-                .world
-                .outline(id)
-                .is_some_and(|server| server.leader == Some(leader))
+        self.obstacle(leader, id).is_none() && self.world.is_led_by(id, leader)
     }
 
     /// Whether this leader takes writes, and a majority confirms them promptly.

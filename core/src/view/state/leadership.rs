@@ -120,10 +120,7 @@ fn still_heard(ground: Ground<'_>, leader: ServerId) -> Option<Statement> {
             && bottlenecks::slow(ground, [(leader, *id)]).is_none()
             && ground.term(*id) == ground.term(leader)
             && !ground.campaigns(*id)
-            && ground
-                .world
-                .outline(*id)
-                .is_some_and(|own| own.leader == Some(leader))
+            && ground.world.is_led_by(*id, leader)
     };
     let is_kept = bottlenecks::is_prompt(ground, leader, leader)
         && ground.world.network().dropped_kinds().is_empty()

@@ -221,25 +221,15 @@ pub(crate) fn about(record: &Record) -> About {
 }
 
 fn about_raft(fact: &RaftFact, about: &mut About) {
-    let mut entries =
-        |first: Index, last: Index| about.entries = Some((first.number(), last.number()));
-    match fact {
-        RaftFact::Appended { first, last, .. } => entries(*first, *last),
-        RaftFact::Truncated { from, through, .. } => entries(*from, *through),
-        RaftFact::NoopAppended { index, .. }
-        | RaftFact::Membership(
-            MembershipFact::Appended { index, .. } | MembershipFact::TakenUp { index, .. },
-        ) => entries(*index, *index),
+    let only = |index: Index| (index.number(), index.number());
+    about.entries = match fact {
+        RaftFact::Membership(MembershipFact::TakenUp { index, .. }) => Some(only(*index)),
         RaftFact::Committed { through, .. }
         | RaftFact::CommitLearned { through, .. }
-        | RaftFact::AppendAccepted { through, .. } => entries(*through, *through),
-        RaftFact::Snapshot(fact) => {
-            if let Some(last) = fact.last() {
-                entries(last, last);
-            }
-        }
-        _ => {}
-    }
+        | RaftFact::AppendAccepted { through, .. } => Some(only(*through)),
+        RaftFact::Snapshot(fact) => fact.last().map(only),
+        _ => fact.gist().positions,
+    };
     let other = match fact {
         RaftFact::VoteGranted { to, .. } | RaftFact::VoteDenied { to, .. } => Some(*to),
         RaftFact::VoteReceived { from, .. }

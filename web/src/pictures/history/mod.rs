@@ -6,7 +6,7 @@ mod values;
 use std::rc::Rc;
 
 use quorumscope_core::ids::{ClientId, ServerId};
-use quorumscope_core::sorting::SharedSort;
+use quorumscope_core::sorting::{SharedSort, distinct};
 use quorumscope_core::time::Time;
 use quorumscope_core::view::{
     About, BarView, ClientStatus, CopyView, HistoryView, Judgement, View,
@@ -154,12 +154,7 @@ impl Layout {
             rows @ 1.. if props.copies => 20.0 + rows as f64 * (COPY.height + 4.0) + 6.0,
             _ => 0.0,
         };
-        let mut clients: Vec<_> = indexes
-            .iter()
-            .map(|it| view.operations[*it].client)
-            .collect();
-        clients.shared_sort();
-        clients.dedup();
+        let mut clients = distinct(indexes.iter().map(|it| view.operations[*it].client));
         let idle = cluster
             .clients
             .iter()

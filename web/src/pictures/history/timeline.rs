@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use quorumscope_core::ids::ClientId;
-use quorumscope_core::sorting::SharedSort;
+use quorumscope_core::sorting::distinct;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::{BarView, Judgement};
 
@@ -76,9 +76,7 @@ impl Timeline {
         };
         let spans: Vec<_> = indexes.iter().map(|it| span(&all[*it])).collect();
         let texts: Vec<_> = indexes.iter().map(|it| lines(&all[*it])).collect();
-        let mut times: Vec<_> = spans.iter().flat_map(|it| [it.0, it.1]).collect();
-        times.shared_sort();
-        times.dedup();
+        let times = distinct(spans.iter().flat_map(|it| [it.0, it.1]));
         let mut moments = BTreeMap::<Time, Moment>::new();
         for time in times {
             let mut answers = moments.last_key_value().map_or(0.0, |(last, moment)| {

@@ -156,10 +156,7 @@ pub(crate) struct Controller<P> {
 impl<P: Pictures> Controller<P> {
     /// Takes what the first picture needs. [`Input::Poked`] must follow, which adds the details for the panels.
     pub(crate) fn new(desk: Desk, model: &mut Model, host: &impl Host) -> Self {
-        let view = Rc::new(model.player().view(&Scope {
-            details: false,
-            ..Scope::default()
-        }));
+        let view = Rc::new(model.player().view(&Scope::of_log(1, u64::MAX)));
         let snapshot = match desk.face {
             Face::Laboratory => snapshot::of_stage(model.player(), &view),
             Face::Figure(_) => snapshot::take(model, &desk, &view),

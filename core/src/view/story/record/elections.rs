@@ -293,12 +293,7 @@ impl Outcomes {
                 record.who == latest.record.who
                     && matches!(record.fact, Fact::Zab(ZabFact::ElectionStarted { .. }))
             });
-        let follows = |node: &Node| {
-            node.id() != leader
-                && world
-                    .outline(node.id())
-                    .is_some_and(|own| own.leader == Some(leader))
-        };
+        let follows = |node: &Node| node.id() != leader && world.is_led_by(node.id(), leader);
         let node = world.node(leader)?;
         let end = if leader == server {
             (!has_restarted).then_some(EpochEnd::Resigned)
