@@ -6,7 +6,7 @@ use super::branch::Branch;
 use crate::ids::ServerId;
 use crate::script::{Command, EndpointRef, ServerRef};
 use crate::sim::World;
-use crate::sim::ground::leader_of;
+use crate::sim::health::leader_of;
 
 /// The cluster to which a command was given, as far as the command's meaning depends on it.
 #[derive(Clone, Copy, Debug)]

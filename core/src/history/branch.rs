@@ -17,7 +17,7 @@ use crate::explain::Explain;
 use crate::gist::FactKind;
 use crate::ids::EventId;
 use crate::script::{ClientAction, Command, Header, Located, Refused, Step, warning};
-use crate::sim::ground::leader_of;
+use crate::sim::health::leader_of;
 use crate::sim::{Record, World};
 use crate::time::Time;
 use crate::view::digest_of;

@@ -17,7 +17,7 @@ pub(crate) mod fate;
 mod faults;
 mod file_server;
 pub(crate) mod given;
-pub(crate) mod ground;
+pub(crate) mod health;
 pub(crate) mod host;
 mod lies;
 pub(crate) mod load;

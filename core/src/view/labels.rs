@@ -6,7 +6,7 @@ use crate::client::{Client, Operation};
 use crate::ids::{ClientId, ServerId};
 use crate::paxos::{AnyReplica, Slot};
 use crate::raft::{self, AnyLog, Index};
-use crate::sim::ground::Ground;
+use crate::sim::health::Ground;
 use crate::sim::{Node, World};
 use crate::time::Time;
 use crate::zookeeper::{Command, EventKind, Request, Response};

@@ -69,7 +69,7 @@ pub use crate::message_kinds::Family;
 #[doc(hidden)]
 pub use crate::sentence::decimal;
 pub use crate::sentence::{About, Part, Sentence, Topic, Urgency};
-pub use crate::sim::ground::leader_of;
+pub use crate::sim::health::leader_of;
 pub use actual::what_is_so;
 pub use build::Scope;
 pub use client::{ClientView, OperationView, RecipeView, VerdictView};

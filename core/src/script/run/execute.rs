@@ -11,7 +11,7 @@ use crate::script::ast::command::{
     ClientAction, Command, Disk, EndpointRef, Quality, ServerRef, Timers,
 };
 use crate::script::parse::error::Impossible as NoCluster;
-use crate::sim::ground::leader_of;
+use crate::sim::health::leader_of;
 use crate::sim::host::ClientEvent;
 use crate::sim::{self, Filter, LinkSettings, Opening, World};
 use crate::spec::Ability;

@@ -10,7 +10,7 @@ use crate::raft::Configuration;
 use crate::script::ast::command::ServerRef;
 use crate::script::ast::condition::{ClientState, Condition, Counter, Fact, ServerState};
 use crate::server::{ServerOutline, ServerRole};
-use crate::sim::ground::leader_of;
+use crate::sim::health::leader_of;
 use crate::sim::{Node, World};
 use crate::spec::fuzzy;
 use crate::time::{Duration, Time};
@@ -138,7 +138,7 @@ fn is_so(fact: &Fact, seen: Seen<'_>) -> bool {
         Fact::NoLeader => leader_of(world).is_none(),
         Fact::CaughtUp => caught_up(world),
         Fact::Constant(value) => *value,
-        Fact::Quorum => crate::sim::ground::has_quorum(world),
+        Fact::Quorum => crate::sim::health::has_quorum(world),
         Fact::AllUp => world.nodes().iter().all(Node::is_up),
         Fact::Server { server, state } => {
             resolve(*server, world).is_some_and(|id| server_is(world, id, *state))

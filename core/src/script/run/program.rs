@@ -3,7 +3,7 @@
 use crate::client::{Input, Timer};
 use crate::ids::ClientId;
 use crate::script::ProgramAction;
-use crate::sim::ground::leader_of;
+use crate::sim::health::leader_of;
 use crate::sim::{Impossible, World};
 use crate::spec::Ability;
 

@@ -2,7 +2,7 @@
 
 use crate::ids::{Endpoint, ServerId};
 use crate::script::{Command, EndpointRef, Refused, ServerRef, Split};
-use crate::sim::ground::leader_of;
+use crate::sim::health::leader_of;
 use crate::sim::host::ClientState;
 use crate::sim::{Impossible, World};
 

@@ -10,7 +10,7 @@ use crate::ids::{ConnectionId, Endpoint, MessageId};
 use crate::message_kinds::Family;
 use crate::sim::World;
 use crate::sim::diagnosis::Finding;
-use crate::sim::ground::Ground;
+use crate::sim::health::Ground;
 use crate::sim::queue::Queue;
 use crate::time::{Duration, Time};
 use crate::zab::Channel;

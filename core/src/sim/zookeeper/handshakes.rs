@@ -2,7 +2,7 @@
 
 use crate::client::State;
 use crate::ids::{ClientId, Endpoint, ServerId};
-use crate::sim::ground::{Ground, has_quorum, leader_of};
+use crate::sim::health::{Ground, has_quorum, leader_of};
 use crate::sim::{BodyKind, Death, Fact, World, WorldFact};
 use crate::zookeeper::FrameKind;
 

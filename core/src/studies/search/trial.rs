@@ -2,7 +2,7 @@
 
 use crate::history::{Attempt, Ended};
 use crate::script::{Script, Setting, Step};
-use crate::sim::ground::Ground;
+use crate::sim::health::Ground;
 use crate::sim::{Node, World};
 use crate::time::{Duration, Time};
 use crate::view::leader_of;

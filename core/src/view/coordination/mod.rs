@@ -29,7 +29,7 @@ use super::{Extent, Pictures, Sentence, TimerView};
 use crate::ids::{ClientId, ServerId};
 use crate::scene::Tone;
 use crate::server::Server;
-use crate::sim::ground::Ground;
+use crate::sim::health::Ground;
 use crate::sim::{Node, World};
 use crate::spec::Ability;
 use crate::time::Time;

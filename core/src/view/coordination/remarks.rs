@@ -4,7 +4,7 @@ use super::{CardView, CoordinationView, NodeView, SessionStatus, WatchStatus};
 use crate::ids::{ClientId, ServerId};
 use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
 use crate::sim::World;
-use crate::sim::ground::Ground;
+use crate::sim::health::Ground;
 use crate::sorting::SharedSort;
 use crate::view::ClientStatus;
 use crate::zookeeper::ErrorCode;

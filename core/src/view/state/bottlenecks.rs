@@ -1,7 +1,7 @@
 //! The slow links and disks that a wait depends on. A slow part that nobody waits for is not named.
 
 use super::claim::{Bottleneck, Claim};
-use super::ground::Ground;
+use super::health::Ground;
 use crate::ids::ServerId;
 use crate::sim::HEADER_BYTES;
 use crate::sorted::SortedSet;

@@ -3,7 +3,7 @@
 use super::bottlenecks::is_prompt;
 use super::claim::{Chance, Claim, Count, Group, Statement};
 use super::election::{chance, could_win, objection};
-use super::ground::{Ground, Obstacle};
+use super::health::{Ground, Obstacle};
 use crate::ids::ServerId;
 use crate::raft::{AnyMessage, AnyReplica, Ballot, MessageKind};
 use crate::sentence::{Topic, Urgency};

@@ -2,7 +2,7 @@
 
 use super::bottlenecks::{is_prompt, round_trip, slow};
 use super::claim::{CatchUp, Claim, Statement};
-use super::ground::Ground;
+use super::health::Ground;
 use crate::ids::ServerId;
 use crate::raft::{AnyLog, Index, ProgressState};
 use crate::sentence::{Topic, Urgency};

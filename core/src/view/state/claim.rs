@@ -11,7 +11,7 @@ use crate::time::Duration;
 use crate::zab::SyncMode;
 
 pub use super::statements_of;
-pub use crate::sim::ground::Obstacle;
+pub use crate::sim::health::Obstacle;
 
 /// The claims that are shown together as one [`crate::view::Sentence`].
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -1,7 +1,7 @@
 //! What clients wait for.
 
 use super::claim::{Claim, Hitch, Statement};
-use super::ground::Ground;
+use super::health::Ground;
 use super::hitches;
 use super::session::{self, has_session_ended};
 use super::standing::OperationStanding;

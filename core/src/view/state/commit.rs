@@ -1,7 +1,7 @@
 //! What the next entry still needs to be committed, from whom, and whether that can come.
 
 use super::claim::{Cause, Claim, Count, Position, Postponed, Sequel, Statement};
-use super::ground::{Ground, Obstacle};
+use super::health::{Ground, Obstacle};
 use super::{bottlenecks, campaigns, election};
 use crate::ids::{ServerId, Zxid};
 use crate::raft::{AnyMessage, Index, Progress};

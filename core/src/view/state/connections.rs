@@ -1,7 +1,7 @@
 //! How long a connection between a Zab leader and a learner outlasts a cut.
 
 use super::claim::{Claim, Sequel, Statement};
-use super::ground::Ground;
+use super::health::Ground;
 use crate::ids::ServerId;
 use crate::machine::Timer;
 use crate::sim::PeerEnd;

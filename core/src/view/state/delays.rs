@@ -4,7 +4,7 @@ use super::bottlenecks::{among_voters, congestion, disk, is_prompt, latency, rou
 use super::campaigns::may_be_led;
 use super::claim::{Claim, Statement};
 use super::election::{could_win, lasting_obstacle};
-use super::ground::Ground;
+use super::health::Ground;
 use super::words::delays::sentences;
 use crate::ids::{Endpoint, ServerId};
 use crate::machine::Timer;

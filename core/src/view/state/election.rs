@@ -1,7 +1,7 @@
 //! A cluster without a leader: whether any server can win, and what keeps each from winning.
 
 use super::claim::{Cause, Chance, Claim, Statement};
-use super::ground::{Ground, Obstacle};
+use super::health::{Ground, Obstacle};
 use super::{bottlenecks, campaigns, delays, zab_election};
 use crate::contract::gated;
 use crate::ids::ServerId;

@@ -2,7 +2,7 @@
 
 use super::claim::Hitch;
 use super::commit;
-use super::ground::Ground;
+use super::health::Ground;
 use crate::client::{Client, Operation};
 use crate::ids::{ClientId, ServerId};
 use crate::server::Server;

@@ -1,7 +1,7 @@
 //! The leaders, whether each of them can commit anything, and the servers that are cut off from them.
 
 use super::claim::{Cause, Claim, Leader, Position, Power, Settled, Statement};
-use super::ground::{Ground, Obstacle};
+use super::health::{Ground, Obstacle};
 use super::{bottlenecks, campaigns, commit, delays, election};
 use crate::ids::ServerId;
 use crate::sentence::{Topic, Urgency};

@@ -1,7 +1,7 @@
 //! The clients of each lock, election and double barrier, grouped by how their recipes stand.
 
 use super::claim::{Claim, Contenders, Statement};
-use super::ground::Ground;
+use super::health::Ground;
 use super::standing::{Awaited, RecipeStanding, is_exclusive};
 use crate::client::recipes::Kind;
 use crate::ids::ClientId;

@@ -1,7 +1,7 @@
 //! Membership changes and leadership transfers.
 
 use super::claim::{Cause, Claim, Position, Statement};
-use super::ground::Ground;
+use super::health::Ground;
 use crate::ids::ServerId;
 use crate::sentence::{Topic, Urgency};
 

@@ -25,7 +25,7 @@ mod commit;
 mod connections;
 mod delays;
 mod election;
-mod ground;
+mod health;
 mod hitches;
 mod leadership;
 mod lies;
@@ -54,7 +54,7 @@ use crate::spec::Replication;
 
 use claim::Statement;
 pub use client::has_left;
-use ground::Ground;
+use health::Ground;
 pub(crate) use hitches::{hitch, may_have_answer};
 pub(super) use session::has_session_ended;
 pub use session::session_status;

@@ -1,7 +1,7 @@
 //! Clients that read an old state, because their server lacks something.
 
 use super::claim::{Claim, Position, Statement};
-use super::ground::Ground;
+use super::health::Ground;
 use crate::client::State;
 use crate::digest::Digest;
 use crate::ids::ServerId;

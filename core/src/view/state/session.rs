@@ -1,7 +1,7 @@
 //! What has become of a client's session. The state line, the cards and the panels all ask here.
 
 use super::claim::{Claim, SessionEnd, Silence, Statement};
-use super::ground::Ground;
+use super::health::Ground;
 use super::standing::{RecipeStanding, is_exclusive};
 use crate::client::{Client, State};
 use crate::ids::{ClientId, ServerId, SessionId};

@@ -2,7 +2,7 @@
 //! this module compares its belief with the cluster. Everything on the screen words this answer, and decides nothing more.
 
 use super::claim::{Hitch, SessionEnd};
-use super::ground::Ground;
+use super::health::Ground;
 use super::hitches::{is_arriving, no_answer};
 use super::session::end_of;
 use crate::client::recipes::{Kind, Progress, Running};

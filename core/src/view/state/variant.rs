@@ -1,7 +1,7 @@
 //! The state line under a variant of Raft. Predictions rely on the correct rules, so only the present is described.
 
 use super::claim::{Cause, Chance, Claim, Leader, Position, Power, Statement};
-use super::ground::Ground;
+use super::health::Ground;
 use crate::sentence::{Topic, Urgency};
 
 pub(super) fn weaken(ground: Ground<'_>, statements: &mut Vec<Statement>) {

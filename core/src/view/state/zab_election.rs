@@ -3,7 +3,7 @@
 use super::claim::{Chance, Claim, Limit};
 use super::delays;
 use super::election::{chance, could_win};
-use super::ground::{Ground, Obstacle};
+use super::health::{Ground, Obstacle};
 use crate::ids::ServerId;
 use crate::machine::Timer;
 use crate::server::PeerMessage;

@@ -7,7 +7,7 @@ use crate::gist::FactKind;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::script::{Condition, Fact, Seen, ServerRef, ServerState};
 use crate::sentence::{About, Part, Sentence, Topic, Urgency, listed, verb, words};
-use crate::sim::ground::Ground;
+use crate::sim::health::Ground;
 use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::view::causes::Moment;

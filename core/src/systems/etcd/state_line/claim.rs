@@ -3,7 +3,7 @@
 use crate::etcd::fact::{list, prize};
 use crate::ids::{ClientId, ServerId};
 use crate::sentence::{Part, verb, words};
-use crate::sim::ground::Ground;
+use crate::sim::health::Ground;
 use crate::time::Duration;
 use crate::view::claim::Hitch;
 

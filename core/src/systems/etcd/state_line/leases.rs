@@ -7,7 +7,7 @@ use crate::etcd::{fast_clock, live_clients};
 use crate::ids::{ClientId, ServerId};
 use crate::sentence::Urgency;
 use crate::sim::World;
-use crate::sim::ground::Ground;
+use crate::sim::health::Ground;
 use crate::view::leader_of;
 
 pub(super) fn tell(world: &World, store: &Store) -> Vec<Said> {

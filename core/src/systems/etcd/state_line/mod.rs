@@ -15,7 +15,7 @@ use super::{Etcd, committed, live_clients};
 use crate::ids::{ClientId, ServerId};
 use crate::raft::RaftServer;
 use crate::sentence::{Say, Sentence, Urgency, words};
-use crate::sim::ground::Ground;
+use crate::sim::health::Ground;
 use crate::sim::host::ClientState;
 use crate::sim::{Node, World};
 use crate::time::Duration;

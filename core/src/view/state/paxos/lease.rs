@@ -9,7 +9,7 @@ use crate::sentence::{Part, words};
 use crate::sim::World;
 use crate::sorting::SharedSort;
 use crate::time::Duration;
-use crate::view::state::ground::Ground;
+use crate::view::state::health::Ground;
 
 /// The shortest time in which a majority can answer a proposer, and how long its lease lasts, if that is no longer.
 fn late_round_trip(ground: Ground<'_>, proposer: &dyn AnyReplica) -> Option<(Duration, Duration)> {

@@ -2,7 +2,7 @@
 
 mod lease;
 
-use super::ground::{Ground, Obstacle};
+use super::health::{Ground, Obstacle};
 use super::words::hindrances;
 use crate::ids::ServerId;
 use crate::paxos::{AnyReplica, Role, Slot, slots};

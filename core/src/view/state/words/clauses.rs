@@ -5,7 +5,7 @@ use crate::quorum::Quorum;
 use crate::sentence::{Part, Say, join, verb, words};
 use crate::sorted::SortedMap;
 use crate::view::claim::{Cause, Chance, Count, Group, Obstacle, Position};
-use crate::view::state::ground::Ground;
+use crate::view::state::health::Ground;
 use crate::view::zab::place_of;
 use crate::zab::Pair;
 

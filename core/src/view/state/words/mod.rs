@@ -10,7 +10,7 @@ use super::claim::{
     Cause, Chance, Claim, Count, Group, Hitch, Leader, Limit, Obstacle, Position, Postponed, Power,
     Sequel, SessionEnd, Settled, Silence, Statement,
 };
-use super::ground::Ground;
+use super::health::Ground;
 use super::standing::OperationStanding;
 use crate::ids::{ClientId, ServerId};
 use crate::sentence::{Part, Say, Sentence, join, verb, words};

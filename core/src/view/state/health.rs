@@ -10,7 +10,7 @@ use crate::sim::{Body, InFlight, Node, Packet};
 use crate::sorting::SharedSort;
 use crate::zookeeper::Service;
 
-pub(super) use crate::sim::ground::{Ground, Obstacle};
+pub(super) use crate::sim::health::{Ground, Obstacle};
 
 impl<'a> Ground<'a> {
     /// The servers that run and are not paused.
