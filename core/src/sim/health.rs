@@ -10,9 +10,9 @@ use crate::zab;
 /// A link that loses this many messages of a million carries nothing.
 const ALL: u32 = 1_000_000;
 
-/// The world, as it is asked for the state line.
+/// The health of a cluster at one instant: which servers run, which of them reach each other, and which are a quorum.
 #[derive(Clone, Copy)]
-pub(crate) struct Ground<'a> {
+pub(crate) struct Health<'a> {
     pub(crate) world: &'a World,
 }
 
@@ -43,7 +43,7 @@ pub enum Obstacle {
     Later,
 }
 
-impl<'a> Ground<'a> {
+impl<'a> Health<'a> {
     pub(crate) fn protocol(self) -> Protocol {
         self.world.settings().protocol
     }
@@ -186,8 +186,8 @@ pub fn leader_of(world: &World) -> Option<ServerId> {
         .max_by_key(|id| world.outline(*id).map_or(0, |it| it.term))
 }
 
-/// Whether [`Ground::reaches_quorum`] holds of some server.
+/// Whether [`Health::reaches_quorum`] holds of some server.
 pub(crate) fn has_quorum(world: &World) -> bool {
-    let ground = Ground { world };
-    ground.nodes().any(|node| ground.reaches_quorum(node.id()))
+    let health = Health { world };
+    health.nodes().any(|node| health.reaches_quorum(node.id()))
 }

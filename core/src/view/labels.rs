@@ -6,7 +6,7 @@ use crate::client::{Client, Operation};
 use crate::ids::{ClientId, ServerId};
 use crate::paxos::{AnyReplica, Slot};
 use crate::raft::{self, AnyLog, Index};
-use crate::sim::health::Ground;
+use crate::sim::health::Health;
 use crate::sim::{Node, World};
 use crate::time::Time;
 use crate::zookeeper::{Command, EventKind, Request, Response};
@@ -87,12 +87,12 @@ impl Labels {
         };
         for server in servers {
             labels.add_entries(world, server);
-            let ground = Ground { world };
-            if ground
+            let health = Health { world };
+            if health
                 .zab(server.id)
                 .is_some_and(|replica| replica.membership().pending().is_some())
             {
-                labels.changes.push((server.id, ground.groups(server.id)));
+                labels.changes.push((server.id, health.groups(server.id)));
             }
         }
         for (id, node) in world.clients() {

@@ -10,7 +10,7 @@ use crate::ids::{ConnectionId, Endpoint, MessageId};
 use crate::message_kinds::Family;
 use crate::sim::World;
 use crate::sim::diagnosis::Finding;
-use crate::sim::health::Ground;
+use crate::sim::health::Health;
 use crate::sim::queue::Queue;
 use crate::time::{Duration, Time};
 use crate::zab::Channel;
@@ -48,7 +48,7 @@ impl World {
         let limits = self.settings.zab_settings();
         let timeout = match receiver.channel {
             // On a link that only loses some packets, a waiting close would hold up a new one that could get through.
-            _ if is_close && !(Ground { world: self }).carries(message.from, message.to) => {
+            _ if is_close && !(Health { world: self }).carries(message.from, message.to) => {
                 CLOSE_TIMEOUT
             }
             // A server dials again by itself with its next vote.
@@ -91,7 +91,7 @@ impl World {
 
     /// Lets the packets on a repaired link move on, unless another fault still blocks the link.
     pub(in crate::sim) fn resume_packets(&mut self, from: Endpoint, to: Endpoint) {
-        if !self.repeats_packets() || !(Ground { world: self }).carries(from, to) {
+        if !self.repeats_packets() || !(Health { world: self }).carries(from, to) {
             return;
         }
         let half_way = self.network.link(from, to).latency.1.fraction(1, 2);

@@ -2,7 +2,7 @@
 
 use crate::client::State;
 use crate::ids::{ClientId, Endpoint, ServerId};
-use crate::sim::health::{Ground, has_quorum, leader_of};
+use crate::sim::health::{Health, has_quorum, leader_of};
 use crate::sim::{BodyKind, Death, Fact, World, WorldFact};
 use crate::zookeeper::FrameKind;
 
@@ -25,7 +25,7 @@ impl World {
         else {
             return None;
         };
-        let (ground, process) = (Ground { world: self }, self.client(client)?.process());
+        let (health, process) = (Health { world: self }, self.client(client)?.process());
         let session = process.session()?.session;
         let leader = leader_of(self).and_then(|leader| self.server(leader));
         let can_expire = has_quorum(self)
@@ -33,8 +33,8 @@ impl World {
             && leader.is_none_or(|leader| leader.service().session(session).is_some());
         let has_choice = process.servers().iter().any(|other| {
             self.server(*other).is_some()
-                && ground.carries(client, *other)
-                && ground.carries(*other, client)
+                && health.carries(client, *other)
+                && health.carries(*other, client)
         });
         let waits = (process.state(), process.server()) == (State::Connecting, server);
         (waits && can_expire && has_choice).then_some((client, server))

@@ -2,7 +2,7 @@
 
 use crate::history::{Attempt, Ended};
 use crate::script::{Script, Setting, Step};
-use crate::sim::health::Ground;
+use crate::sim::health::Health;
 use crate::sim::{Node, World};
 use crate::time::{Duration, Time};
 use crate::view::leader_of;
@@ -110,7 +110,7 @@ pub(super) fn with_correct_rules(mut script: Script) -> Script {
 
 /// Whether there is a leader, and it has committed every entry of its own term.
 pub(super) fn works(world: &World) -> bool {
-    let leader = leader_of(world).and_then(|leader| Ground { world }.raft(leader));
+    let leader = leader_of(world).and_then(|leader| Health { world }.raft(leader));
     leader.is_some_and(|leader| {
         let last = leader.log().last_index();
         leader.commit_index() == last || leader.log().term_at(last) != Some(leader.term())
@@ -122,7 +122,7 @@ pub(super) fn is_whole(world: &World) -> bool {
     let servers = || world.nodes().iter().map(Node::id);
     servers().all(|from| {
         servers().all(|to| {
-            Ground { world }.fault(from, to).is_none()
+            Health { world }.fault(from, to).is_none()
                 && (from == to
                     || world.network().link(from.into(), to.into()).latency
                         == world.settings().link.latency)

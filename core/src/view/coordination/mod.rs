@@ -29,7 +29,7 @@ use super::{Extent, Pictures, Sentence, TimerView};
 use crate::ids::{ClientId, ServerId};
 use crate::scene::Tone;
 use crate::server::Server;
-use crate::sim::health::Ground;
+use crate::sim::health::Health;
 use crate::sim::{Node, World};
 use crate::spec::Ability;
 use crate::time::Time;
@@ -380,5 +380,5 @@ fn newest(world: &World) -> Option<(&Server, bool)> {
 /// The state that the clients' knowledge is compared with. A cluster that is split in two has none.
 fn committed(world: &World) -> Option<&Service> {
     let (server, is_committed) = newest(world)?;
-    (is_committed && !Ground { world }.may_be_split()).then(|| server.service())
+    (is_committed && !Health { world }.may_be_split()).then(|| server.service())
 }

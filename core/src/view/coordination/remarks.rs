@@ -4,7 +4,7 @@ use super::{CardView, CoordinationView, NodeView, SessionStatus, WatchStatus};
 use crate::ids::{ClientId, ServerId};
 use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
 use crate::sim::World;
-use crate::sim::health::Ground;
+use crate::sim::health::Health;
 use crate::sorting::SharedSort;
 use crate::view::ClientStatus;
 use crate::zookeeper::ErrorCode;
@@ -147,7 +147,7 @@ pub fn claims_of(world: &World, view: &CoordinationView) -> Vec<Claim> {
     // After a crash, the tree of the running servers may be older than what is committed.
     let is_current = super::newest(world).is_some_and(|(server, is_committed)| {
         is_committed && server.applied() >= world.past.commit.1
-    }) && !Ground { world }.may_be_split();
+    }) && !Health { world }.may_be_split();
     let nodes = if is_current { &view.nodes[..] } else { &[] };
     let cards = || view.clients.iter();
     let watches = || cards().flat_map(|card| card.watches.iter().map(move |watch| (card, watch)));

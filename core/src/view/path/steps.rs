@@ -400,8 +400,8 @@ impl Teller<'_> {
             .entries
             .last()
             .is_some_and(|entry| entry.commit().is_some());
-        let ground = crate::sim::health::Ground { world: self.world };
-        let works = || crate::view::leader_of(self.world).is_some_and(|id| ground.is_backed(id));
+        let health = crate::sim::health::Health { world: self.world };
+        let works = || crate::view::leader_of(self.world).is_some_and(|id| health.is_backed(id));
         let is_local = is_committed || self.route.moments.is_empty() && works();
         state.retain(|said| !is_local || said.names(client.into()));
         state.retain(|said| {

@@ -1,7 +1,7 @@
 //! The slow links and disks that a wait depends on. A slow part that nobody waits for is not named.
 
 use super::claim::{Bottleneck, Claim};
-use super::health::Ground;
+use super::health::Health;
 use crate::ids::ServerId;
 use crate::sim::HEADER_BYTES;
 use crate::sorted::SortedSet;
@@ -11,16 +11,16 @@ use crate::time::Duration;
 const MAX_LOSS_PPM: u32 = 150_000;
 
 /// Whether a request and its answer pass two servers' links and disks well within every timeout.
-pub(super) fn is_prompt(ground: Ground<'_>, from: ServerId, to: ServerId) -> bool {
-    let network = ground.world.network();
-    let mut round_trip = disk(ground, from) + disk(ground, to);
+pub(super) fn is_prompt(health: Health<'_>, from: ServerId, to: ServerId) -> bool {
+    let network = health.world.network();
+    let mut round_trip = disk(health, from) + disk(health, to);
     for (from, to) in [(from, to), (to, from)].into_iter().filter(|_| from != to) {
-        round_trip = round_trip + longest_latency(ground, from, to);
+        round_trip = round_trip + longest_latency(health, from, to);
     }
     let parts = [(from, to), (to, from), (from, from), (to, to)];
-    round_trip < timeout(ground, from)
-        && parts.iter().all(|part| congestion(ground, *part).is_none())
-        && ground.fault(from, to).is_none()
+    round_trip < timeout(health, from)
+        && parts.iter().all(|part| congestion(health, *part).is_none())
+        && health.fault(from, to).is_none()
         && (from == to || network.dropped_kinds().is_empty())
 }
 
@@ -33,11 +33,11 @@ pub(super) const fn round_trip(from: ServerId, to: ServerId) -> [Part; 3] {
 }
 
 /// The claim about those of `parts` that are slow, if any is.
-pub(super) fn slow(ground: Ground<'_>, parts: impl IntoIterator<Item = Part>) -> Option<Claim> {
+pub(super) fn slow(health: Health<'_>, parts: impl IntoIterator<Item = Part>) -> Option<Claim> {
     let parts: SortedSet<Part> = parts.into_iter().collect();
     let all: Vec<_> = parts
         .into_iter()
-        .filter_map(|part| of_part(ground, part))
+        .filter_map(|part| of_part(health, part))
         .collect();
     (!all.is_empty()).then_some(Claim::Slow(all))
 }
@@ -45,19 +45,19 @@ pub(super) fn slow(ground: Ground<'_>, parts: impl IntoIterator<Item = Part>) ->
 /// The parts on which it depends when a server has a majority. `route` gives the parts that a voter's answer has yet to
 /// pass, or nothing if no answer can come. A part that is much faster than the majority's last answer does not count.
 pub(super) fn critical(
-    ground: Ground<'_>,
+    health: Health<'_>,
     server: ServerId,
     route: impl Fn(ServerId) -> Option<Vec<Part>>,
     is_majority: impl Fn(&dyn Fn(ServerId) -> bool) -> bool,
 ) -> Vec<Part> {
     let delay = |(from, to): Part| {
         if from == to {
-            disk(ground, to)
+            disk(health, to)
         } else {
-            longest_latency(ground, from, to)
+            longest_latency(health, from, to)
         }
     };
-    let voters = ground.voters(server).into_iter();
+    let voters = health.voters(server).into_iter();
     let routes: Vec<_> = voters
         .filter_map(|voter| Some((voter, route(voter)?)))
         .collect();
@@ -78,48 +78,48 @@ pub(super) fn critical(
     let parts = routes.iter().flat_map(|(_, parts)| parts.iter().copied());
     // Zab drops a follower whose round trip exceeds the timeout, however fast its disk becomes.
     let disconnects = |part: Part| {
-        ground.zab(server).is_some()
+        health.zab(server).is_some()
             && part.0 != part.1
-            && delay(part) * 2 >= timeout(ground, server)
+            && delay(part) * 2 >= timeout(health, server)
     };
     let matters = |part| {
         wait.is_none_or(|wait| {
-            wait * 2 >= timeout(ground, server) && (delay(part) * 4 >= wait || disconnects(part))
+            wait * 2 >= timeout(health, server) && (delay(part) * 4 >= wait || disconnects(part))
         })
     };
     parts
-        .filter(|part| matters(*part) || congestion(ground, *part).is_some())
+        .filter(|part| matters(*part) || congestion(health, *part).is_some())
         .collect()
 }
 
 /// The critical parts between a server and its voters, for a round that begins now.
-pub(super) fn among_voters(ground: Ground<'_>, server: ServerId) -> Vec<Part> {
+pub(super) fn among_voters(health: Health<'_>, server: ServerId) -> Vec<Part> {
     let route = |voter| {
         // A candidate saves its vote before it asks for others. A leader writes while its followers do.
         let is_own = voter == server;
         let mut parts =
-            Vec::from_iter((is_own || !ground.world.leads(server)).then_some((server, server)));
+            Vec::from_iter((is_own || !health.world.leads(server)).then_some((server, server)));
         parts.extend(round_trip(server, voter).into_iter().filter(|_| !is_own));
-        ground.fault(server, voter).is_none().then_some(parts)
+        health.fault(server, voter).is_none().then_some(parts)
     };
-    critical(ground, server, route, |agrees| {
-        ground.decide(server, agrees)
+    critical(health, server, route, |agrees| {
+        health.decide(server, agrees)
     })
 }
 
-fn of_part(ground: Ground<'_>, (from, to): Part) -> Option<Bottleneck> {
-    if from != to && !ground.carries(from, to) {
+fn of_part(health: Health<'_>, (from, to): Part) -> Option<Bottleneck> {
+    if from != to && !health.carries(from, to) {
         return None;
     }
     // A round trip has two links and two disks. If it exceeds the timeout, one of them takes a quarter of that.
-    let is_slow = |delay: Duration| delay * 4 >= timeout(ground, from);
-    congestion(ground, (from, to)).or_else(|| {
+    let is_slow = |delay: Duration| delay * 4 >= timeout(health, from);
+    congestion(health, (from, to)).or_else(|| {
         if from == to {
-            return is_slow(disk(ground, to)).then(|| Bottleneck::Disk(to, disk(ground, to)));
+            return is_slow(disk(health, to)).then(|| Bottleneck::Disk(to, disk(health, to)));
         }
         let (link, delay) = (
-            ground.world.network().link(from.into(), to.into()),
-            longest_latency(ground, from, to),
+            health.world.network().link(from.into(), to.into()),
+            longest_latency(health, from, to),
         );
         is_slow(delay).then_some(if delay > link.latency.1 * 2 {
             Bottleneck::Narrow(from, to, link.bandwidth)
@@ -130,10 +130,10 @@ fn of_part(ground: Ground<'_>, (from, to): Part) -> Option<Bottleneck> {
 }
 
 /// The shortest time after which a server gives up on another.
-fn timeout(ground: Ground<'_>, id: ServerId) -> Duration {
-    ground
+fn timeout(health: Health<'_>, id: ServerId) -> Duration {
+    health
         .zab(id)
-        .map_or(ground.world.settings().raft.election_timeout.0, |replica| {
+        .map_or(health.world.settings().raft.election_timeout.0, |replica| {
             replica
                 .settings()
                 .sync_time()
@@ -142,8 +142,8 @@ fn timeout(ground: Ground<'_>, id: ServerId) -> Duration {
 }
 
 /// Heavy loss or too little bandwidth.
-pub(super) fn congestion(ground: Ground<'_>, (from, to): Part) -> Option<Bottleneck> {
-    let (world, limit) = (ground.world, ground.world.now() + timeout(ground, from));
+pub(super) fn congestion(health: Health<'_>, (from, to): Part) -> Option<Bottleneck> {
+    let (world, limit) = (health.world, health.world.now() + timeout(health, from));
     if from == to {
         let disk = world.node(to)?.disk();
         let is_queued = || disk.busy_until() > Some(limit + disk.latency());
@@ -158,7 +158,7 @@ pub(super) fn congestion(ground: Ground<'_>, (from, to): Part) -> Option<Bottlen
             > limit
     };
     let is_too_narrow = || {
-        ground.zab(from).is_some_and(|replica| {
+        health.zab(from).is_some_and(|replica| {
             link.bandwidth.time_for(replica.database().size()) > replica.settings().init_time()
         })
     };
@@ -174,19 +174,19 @@ pub(super) fn congestion(ground: Ground<'_>, (from, to): Part) -> Option<Bottlen
 }
 
 /// How long the smallest message takes at least.
-pub(super) fn latency(ground: Ground<'_>, from: ServerId, to: ServerId) -> Duration {
-    let link = ground.world.network().link(from.into(), to.into());
+pub(super) fn latency(health: Health<'_>, from: ServerId, to: ServerId) -> Duration {
+    let link = health.world.network().link(from.into(), to.into());
     link.latency.0 + link.bandwidth.time_for(HEADER_BYTES)
 }
 
 /// How long a small request takes at most.
-fn longest_latency(ground: Ground<'_>, from: ServerId, to: ServerId) -> Duration {
-    let link = ground.world.network().link(from.into(), to.into());
+fn longest_latency(health: Health<'_>, from: ServerId, to: ServerId) -> Duration {
+    let link = health.world.network().link(from.into(), to.into());
     link.latency.1 + link.bandwidth.time_for(HEADER_BYTES * 4)
 }
 
-pub(super) fn disk(ground: Ground<'_>, id: ServerId) -> Duration {
-    ground
+pub(super) fn disk(health: Health<'_>, id: ServerId) -> Duration {
+    health
         .world
         .node(id)
         .map_or(Duration::ZERO, |node| node.disk().latency())

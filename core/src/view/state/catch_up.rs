@@ -2,7 +2,7 @@
 
 use super::bottlenecks::{is_prompt, round_trip, slow};
 use super::claim::{CatchUp, Claim, Statement};
-use super::health::Ground;
+use super::health::Health;
 use crate::ids::ServerId;
 use crate::raft::{AnyLog, Index, ProgressState};
 use crate::sentence::{Topic, Urgency};
@@ -13,17 +13,17 @@ use crate::zab::SyncMode;
 /// So few entries are on their way as a matter of course.
 const USUAL: u64 = 2;
 
-pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
-    let leader = ground.leaders().last().copied();
+pub(super) fn tell(health: Health<'_>, out: &mut Vec<Statement>) {
+    let leader = health.leaders().last().copied();
     let Some(leader) = leader.filter(|leader| {
-        ground.can_commit(*leader) && ground.world.network().dropped_kinds().is_empty()
+        health.can_commit(*leader) && health.world.network().dropped_kinds().is_empty()
     }) else {
         return;
     };
     let mut ways: SortedMap<CatchUp, Vec<ServerId>> = SortedMap::new();
-    for learner in ground.nodes().map(Node::id).filter(|id| *id != leader) {
-        let is_reached = ground.obstacle(leader, learner).is_none();
-        if let Some(way) = way(ground, leader, learner).filter(|_| is_reached) {
+    for learner in health.nodes().map(Node::id).filter(|id| *id != leader) {
+        let is_reached = health.obstacle(leader, learner).is_none();
+        if let Some(way) = way(health, leader, learner).filter(|_| is_reached) {
             ways.get_or_default(way).push(learner);
         }
     }
@@ -34,8 +34,8 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
         };
         let late = learners
             .iter()
-            .filter(|id| !is_prompt(ground, leader, **id));
-        let slow = slow(ground, late.flat_map(|id| round_trip(leader, *id)));
+            .filter(|id| !is_prompt(health, leader, **id));
+        let slow = slow(health, late.flat_map(|id| round_trip(leader, *id)));
         let claims = [Claim::CatchesUp {
             servers: learners,
             leader,
@@ -46,16 +46,16 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
     }));
 }
 
-fn way(ground: Ground<'_>, leader: ServerId, learner: ServerId) -> Option<CatchUp> {
-    if let Some(replica) = ground.zab(leader) {
+fn way(health: Health<'_>, leader: ServerId, learner: ServerId) -> Option<CatchUp> {
+    if let Some(replica) = health.zab(leader) {
         let (_, mode, _) = replica.learners().find(|(id, ..)| *id == learner)?;
         // A narrow disk may never store the history within `init-limit`.
-        let disk = ground.world.node(learner)?.disk();
+        let disk = health.world.node(learner)?.disk();
         // The leader may not have noticed yet that the learner has left.
         return mode
-            .filter(|_| ground.follows(learner, leader) && disk.bandwidth().is_unlimited())
+            .filter(|_| health.follows(learner, leader) && disk.bandwidth().is_unlimited())
             .map(|mode| {
-                let last = ground.zab(learner).map(|there| there.log().last());
+                let last = health.zab(learner).map(|there| there.log().last());
                 if mode == SyncMode::Diff && last >= Some(replica.log().last()) {
                     CatchUp::Joins
                 } else {
@@ -63,7 +63,7 @@ fn way(ground: Ground<'_>, leader: ServerId, learner: ServerId) -> Option<CatchU
                 }
             });
     }
-    let (replica, there) = (ground.raft(leader)?, ground.raft(learner)?);
+    let (replica, there) = (health.raft(leader)?, health.raft(learner)?);
     let progress = replica.progress(learner)?;
     if let Some(transfer) = progress.transfer() {
         // A follower installs a snapshot before its disk has confirmed all of it.
@@ -76,13 +76,13 @@ fn way(ground: Ground<'_>, leader: ServerId, learner: ServerId) -> Option<CatchU
     }
     let last = last_shared(replica.log(), there.log(), there.commit_index());
     // Under a changed rule, the entries that differ may be committed, and a snapshot may keep them for good.
-    if ground.world.may_commit_overruled() && lacks_committed_entry(ground, replica.log()) {
+    if health.world.may_commit_overruled() && lacks_committed_entry(health, replica.log()) {
         return None;
     }
     if there.log().last_index() > last {
         // Entries beyond the leader's log stay until the leader has an entry for their place.
         let waits =
-            last >= replica.log().last_index() && super::commit::lacks_own_entry(ground, leader);
+            last >= replica.log().last_index() && super::commit::lacks_own_entry(health, leader);
         return (!waits).then_some(CatchUp::Overwritten);
     }
     let lacks = replica
@@ -94,8 +94,8 @@ fn way(ground: Ground<'_>, leader: ServerId, learner: ServerId) -> Option<CatchU
 }
 
 /// Whether a leader's log lacks an entry that some server has committed.
-fn lacks_committed_entry(ground: Ground<'_>, leaders: &dyn AnyLog) -> bool {
-    let mut replicas = ground.nodes().filter_map(|node| ground.raft(node.id()));
+fn lacks_committed_entry(health: Health<'_>, leaders: &dyn AnyLog) -> bool {
+    let mut replicas = health.nodes().filter_map(|node| health.raft(node.id()));
     replicas.any(|replica| {
         let commit = replica.commit_index();
         commit >= leaders.base().index && leaders.term_at(commit) != replica.log().term_at(commit)

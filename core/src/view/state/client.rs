@@ -1,7 +1,7 @@
 //! What clients wait for.
 
 use super::claim::{Claim, Hitch, Statement};
-use super::health::Ground;
+use super::health::Health;
 use super::hitches;
 use super::session::{self, has_session_ended};
 use super::standing::OperationStanding;
@@ -11,15 +11,15 @@ use crate::sentence::{Topic, Urgency};
 use crate::sim::{ClientNode, World};
 use crate::zookeeper::Request;
 
-pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
-    for (id, node) in ground
+pub(super) fn tell(health: Health<'_>, out: &mut Vec<Statement>) {
+    for (id, node) in health
         .world
         .clients()
-        .filter(|(id, _)| !has_left(ground.world, *id))
+        .filter(|(id, _)| !has_left(health.world, *id))
     {
-        let session = session::tell(ground, id, node);
+        let session = session::tell(health, id, node);
         match (node.is_killed(), node.is_paused()) {
-            (false, false) => out.extend(waits(ground, id, node.process())),
+            (false, false) => out.extend(waits(health, id, node.process())),
             (false, true) if session.is_none() => {
                 out.push(Topic::Client.state(Urgency::Notable, vec![Claim::Paused(id)]));
             }
@@ -40,21 +40,21 @@ pub fn has_left(world: &World, id: ClientId) -> bool {
     client.is_some_and(|client| {
         client.is_program()
             && client.state() == State::Disconnected
-            && Ground { world }.talk(id, client.server())
+            && Health { world }.talk(id, client.server())
             && has_session_ended(world, client)
     })
 }
 
-fn waits(ground: Ground<'_>, id: ClientId, client: &Client) -> Option<Statement> {
+fn waits(health: Health<'_>, id: ClientId, client: &Client) -> Option<Statement> {
     let server = client.server();
     let (hitch, claims) = match client.state() {
         State::Expired | State::Closed | State::AuthFailed => return None,
-        State::Disconnected | State::Connecting => connects(ground, id, client),
+        State::Disconnected | State::Connecting => connects(health, id, client),
         State::Connected => {
             let mut operations = client.operations();
             let operation = operations.find(|operation| operation.answer.is_none())?;
             let request = operation.request.as_ref();
-            let standing = OperationStanding::of(ground.world, id, client, operation);
+            let standing = OperationStanding::of(health.world, id, client, operation);
             let claim = Claim::Waiting {
                 client: id,
                 server,
@@ -71,8 +71,8 @@ fn waits(ground: Ground<'_>, id: ClientId, client: &Client) -> Option<Statement>
     Some(Topic::Client.state(hitch.map_or(Urgency::Passing, |_| Urgency::Notable), claims))
 }
 
-fn connects(ground: Ground<'_>, id: ClientId, client: &Client) -> (Option<Hitch>, Vec<Claim>) {
-    let (server, hitch) = (client.server(), hitches::no_session(ground, id, client));
+fn connects(health: Health<'_>, id: ClientId, client: &Client) -> (Option<Hitch>, Vec<Claim>) {
+    let (server, hitch) = (client.server(), hitches::no_session(health, id, client));
     if client.state() == State::Disconnected && hitch != Some(Hitch::Behind) {
         // A program's own library chooses its next server.
         let next = Some(server).filter(|_| !client.is_program());
@@ -80,7 +80,7 @@ fn connects(ground: Ground<'_>, id: ClientId, client: &Client) -> (Option<Hitch>
     }
     // A server that can still answer may have got the handshake before the fault.
     let may_answer =
-        ground.is_awake(server) && ground.carries(server, id) || ground.is_arriving(server, id);
+        health.is_awake(server) && health.carries(server, id) || health.is_arriving(server, id);
     let moves_on = !may_answer && client.has_other_server() && !client.is_closing();
     let mut claims = vec![Claim::Connecting {
         client: id,
@@ -88,7 +88,7 @@ fn connects(ground: Ground<'_>, id: ClientId, client: &Client) -> (Option<Hitch>
         hitch,
     }];
     claims.extend(moves_on.then_some(Claim::TriesAnother(id)));
-    let round_trip = ground
+    let round_trip = health
         .world
         .network()
         .latency_between(id.into(), server.into())

@@ -1,7 +1,7 @@
 //! What the next entry still needs to be committed, from whom, and whether that can come.
 
 use super::claim::{Cause, Claim, Count, Position, Postponed, Sequel, Statement};
-use super::health::{Ground, Obstacle};
+use super::health::{Health, Obstacle};
 use super::{bottlenecks, campaigns, election};
 use crate::ids::{ServerId, Zxid};
 use crate::raft::{AnyMessage, Index, Progress};
@@ -11,42 +11,42 @@ use crate::sim::Node;
 use crate::zab::{self, ToLeader};
 
 /// What a leader's next entry needs; nothing while every entry is committed.
-pub(super) fn tell(ground: Ground<'_>, leader: ServerId) -> Option<Statement> {
+pub(super) fn tell(health: Health<'_>, leader: ServerId) -> Option<Statement> {
     // The counts below go by the present voters alone.
-    let is_countable = !ground
+    let is_countable = !health
         .zab(leader)
         .is_some_and(zab::Replica::needs_former_voters);
-    let entry = next(ground, leader).filter(|_| is_countable)?;
-    if is_possible(ground, leader) {
+    let entry = next(health, leader).filter(|_| is_countable)?;
+    if is_possible(health, leader) {
         // Its own disk takes no time worth telling, unless it is slow or full.
         let has_confirmed = |voter| {
-            voter == leader && bottlenecks::is_prompt(ground, leader, leader)
-                || entry.is_held_by(ground, leader, voter)
+            voter == leader && bottlenecks::is_prompt(health, leader, leader)
+                || entry.is_held_by(health, leader, voter)
         };
-        let mut confirmed = ground.voters(leader);
-        let deciders = entry.groups(ground, leader).concat();
+        let mut confirmed = health.voters(leader);
+        let deciders = entry.groups(health, leader).concat();
         confirmed.retain(|voter| deciders.contains(voter) && has_confirmed(*voter));
         let mut claims = vec![Claim::Awaits {
             leader,
             entry,
             confirmed,
-            count: entry.count(ground, leader, &has_confirmed),
+            count: entry.count(health, leader, &has_confirmed),
         }];
-        claims.extend(entry.delay(ground, leader, &has_confirmed));
+        claims.extend(entry.delay(health, leader, &has_confirmed));
         return Some(Topic::Commit.state(Urgency::Deciding, claims));
     }
-    let can = |voter| entry.may_reach(ground, leader, voter);
-    let cause = cause(ground, leader, &|voter| {
-        !can(voter) || !ground.is_awake(leader)
+    let can = |voter| entry.may_reach(health, leader, voter);
+    let cause = cause(health, leader, &|voter| {
+        !can(voter) || !health.is_awake(leader)
     });
     let may_lead = |id| {
-        ground.reaches_quorum(id)
-            || campaigns::can_still_win(ground, id)
-            || id != leader && ground.world.leads(id)
+        health.reaches_quorum(id)
+            || campaigns::can_still_win(health, id)
+            || id != leader && health.world.leads(id)
     };
-    let sequel = if election::is_certain(ground, Some(leader)) {
+    let sequel = if election::is_certain(health, Some(leader)) {
         Sequel::NewLeader
-    } else if ground.awake().any(may_lead) || !ground.world.is_configuration_committed(leader) {
+    } else if health.awake().any(may_lead) || !health.world.is_configuration_committed(leader) {
         Sequel::Unknown
     } else {
         Sequel::Standstill
@@ -54,7 +54,7 @@ pub(super) fn tell(ground: Ground<'_>, leader: ServerId) -> Option<Statement> {
     let claim = Claim::CannotCommit {
         leader,
         entry,
-        count: entry.count(ground, leader, &can),
+        count: entry.count(health, leader, &can),
         cause,
         sequel,
     };
@@ -62,16 +62,16 @@ pub(super) fn tell(ground: Ground<'_>, leader: ServerId) -> Option<Statement> {
 }
 
 /// The latest direct write that waits for a leader's next heartbeat or ping.
-pub(super) fn unsent(ground: Ground<'_>, leader: ServerId) -> Option<Statement> {
-    let write = ground.world.unsent_write(leader)?;
-    let entry = match ground.raft(leader) {
+pub(super) fn unsent(health: Health<'_>, leader: ServerId) -> Option<Statement> {
+    let write = health.world.unsent_write(leader)?;
+    let entry = match health.raft(leader) {
         Some(_) => Position::Entry(Index::new(write.entry.position)),
         None => Position::Transaction(Zxid::of_number(write.entry.position)),
     };
     // A server that catches up can get the entry early, and a Zab leader may have only queued it for its disk.
-    let mut others = ground.nodes().map(Node::id).filter(|id| *id != leader);
-    let is_queued = matches!(entry, Position::Transaction(zxid) if ground.zab(leader).is_some_and(|replica| !replica.log().contains(zxid)));
-    if is_queued || others.any(|id| write.entry.is_in_log(ground.world, id) == Some(true)) {
+    let mut others = health.nodes().map(Node::id).filter(|id| *id != leader);
+    let is_queued = matches!(entry, Position::Transaction(zxid) if health.zab(leader).is_some_and(|replica| !replica.log().contains(zxid)));
+    if is_queued || others.any(|id| write.entry.is_in_log(health.world, id) == Some(true)) {
         return None;
     }
     let claim = Claim::Unsent {
@@ -83,25 +83,25 @@ pub(super) fn unsent(ground: Ground<'_>, leader: ServerId) -> Option<Statement> 
 }
 
 /// Whether a Raft leader has appended nothing in its term, which happens only without the no-op.
-pub(super) fn lacks_own_entry(ground: Ground<'_>, leader: ServerId) -> bool {
-    !ground.world.settings().raft.algorithm.no_op
-        && ground.raft(leader).is_some_and(|replica| {
+pub(super) fn lacks_own_entry(health: Health<'_>, leader: ServerId) -> bool {
+    !health.world.settings().raft.algorithm.no_op
+        && health.raft(leader).is_some_and(|replica| {
             replica.log().term_at(replica.log().last_index()) != Some(replica.term())
         })
 }
 
 /// What waits for a leader's first entry.
-pub(super) fn postponed(ground: Ground<'_>, leader: ServerId) -> Option<Statement> {
-    let replica = lacks_own_entry(ground, leader).then(|| ground.raft(leader))??;
+pub(super) fn postponed(health: Health<'_>, leader: ServerId) -> Option<Statement> {
+    let replica = lacks_own_entry(health, leader).then(|| health.raft(leader))??;
     let (rules, last) = (replica.rules(), replica.log().last_index());
     // A leader that has restarted may not know of an earlier leader's commits.
     let is_known = |id| {
-        ground
+        health
             .raft(id)
             .is_some_and(|peer| peer.commit_index() >= last)
     };
     let has_older =
-        rules.commit_only_own_term && !is_known(leader) && !ground.awake().any(is_known);
+        rules.commit_only_own_term && !is_known(leader) && !health.awake().any(is_known);
     let tasks = [
         has_older.then_some(Postponed::Commit(Position::Entry(last))),
         rules
@@ -123,18 +123,18 @@ pub(super) fn postponed(ground: Ground<'_>, leader: ServerId) -> Option<Statemen
 
 /// The obstacles of the voters that a leader misses.
 pub(super) fn cause(
-    ground: Ground<'_>,
+    health: Health<'_>,
     leader: ServerId,
     is_missed: &dyn Fn(ServerId) -> bool,
 ) -> Cause {
-    let mut cause = ground.cause(leader, |voter| {
-        ground.obstacle(leader, voter).filter(|_| is_missed(voter))
+    let mut cause = health.cause(leader, |voter| {
+        health.obstacle(leader, voter).filter(|_| is_missed(voter))
     });
     // A voter that does not hear the leader could still answer it, but for its disk.
     for (_, voter, obstacle) in cause.obstacles.clone() {
         if obstacle > Obstacle::DiskFull
-            && ground.carries(voter, leader)
-            && ground.fault(voter, voter).is_some()
+            && health.carries(voter, leader)
+            && health.fault(voter, voter).is_some()
         {
             cause.obstacles.push((leader, voter, Obstacle::DiskFull));
         }
@@ -143,41 +143,41 @@ pub(super) fn cause(
 }
 
 /// Whether a leader has an entry that enough voters can still confirm.
-pub(super) fn is_possible(ground: Ground<'_>, leader: ServerId) -> bool {
-    let able = next(ground, leader).map(|entry| {
-        entry.count(ground, leader, &|voter| {
-            entry.may_reach(ground, leader, voter)
+pub(super) fn is_possible(health: Health<'_>, leader: ServerId) -> bool {
+    let able = next(health, leader).map(|entry| {
+        entry.count(health, leader, &|voter| {
+            entry.may_reach(health, leader, voter)
         })
     });
-    ground.is_awake(leader) && able.is_some_and(|able| able.have >= able.need)
+    health.is_awake(leader) && able.is_some_and(|able| able.have >= able.need)
 }
 
 /// Under Raft: a former leader's next entry, if the latest leader has committed a log without it.
-pub(super) fn doomed(ground: Ground<'_>, former: ServerId, latest: ServerId) -> Option<Position> {
-    let entry @ Position::Entry(index) = next(ground, former)? else {
+pub(super) fn doomed(health: Health<'_>, former: ServerId, latest: ServerId) -> Option<Position> {
+    let entry @ Position::Entry(index) = next(health, former)? else {
         return None;
     };
-    let replica = ground.raft(latest)?;
+    let replica = health.raft(latest)?;
     // A snapshot hides which entry was committed, and a server that is no member is sent nothing.
     let is_known = replica.log().base().index < index && replica.configuration().contains(former);
     let is_settled = replica.log().term_at(replica.commit_index()) == Some(replica.term());
-    (is_known && is_settled && !entry.is_at(ground, former, latest)).then_some(entry)
+    (is_known && is_settled && !entry.is_at(health, former, latest)).then_some(entry)
 }
 
 /// The entry that a leader commits next, if it has one that is not committed.
-fn next(ground: Ground<'_>, leader: ServerId) -> Option<Position> {
-    if let Some(replica) = ground.zab(leader) {
+fn next(health: Health<'_>, leader: ServerId) -> Option<Position> {
+    if let Some(replica) = health.zab(leader) {
         let (zxid, _) = replica.outstanding().next()?;
         return Some(Position::Transaction(zxid));
     }
-    let replica = ground.raft(leader)?;
+    let replica = health.raft(leader)?;
     let (log, first) = (replica.log(), replica.commit_index().next());
     if log.last_index() < first {
         return None;
     }
     // Entries of earlier terms are committed with the first of its own (Raft §5.4.2).
     let any_term = !replica.rules().commit_only_own_term;
-    if !any_term && lacks_own_entry(ground, leader) {
+    if !any_term && lacks_own_entry(health, leader) {
         return None;
     }
     let mut open = (first.number()..log.last_index().number()).map(Index::new);
@@ -188,18 +188,18 @@ fn next(ground: Ground<'_>, leader: ServerId) -> Option<Position> {
 impl Position {
     fn count(
         self,
-        ground: Ground<'_>,
+        health: Health<'_>,
         leader: ServerId,
         agrees: &dyn Fn(ServerId) -> bool,
     ) -> Count {
-        ground.count_in(&self.groups(ground, leader), agrees)
+        health.count_in(&self.groups(health, leader), agrees)
     }
 
     /// The groups of voters that decide on it.
-    fn groups(self, ground: Ground<'_>, leader: ServerId) -> Vec<Vec<ServerId>> {
-        let mut groups = ground.groups(leader);
+    fn groups(self, health: Health<'_>, leader: ServerId) -> Vec<Vec<ServerId>> {
+        let mut groups = health.groups(leader);
         // Under Zab, the new voters have no say about the transactions before the change.
-        let change = ground
+        let change = health
             .zab(leader)
             .and_then(|replica| replica.membership().pending());
         if matches!((self, change), (Self::Transaction(zxid), Some(change)) if zxid < change.version())
@@ -212,40 +212,40 @@ impl Position {
     /// The slow links and disks that it has yet to pass, unless enough other voters confirm it soon.
     fn delay(
         self,
-        ground: Ground<'_>,
+        health: Health<'_>,
         leader: ServerId,
         has_confirmed: &dyn Fn(ServerId) -> bool,
     ) -> Option<Claim> {
         let route = |voter| {
             let (is_there, is_stored) = (
-                self.is_at(ground, leader, voter),
-                self.is_on_disk(ground, leader, voter),
+                self.is_at(health, leader, voter),
+                self.is_on_disk(health, leader, voter),
             );
             // A voter whose confirmation was lost repeats it only when the leader asks again.
-            let is_asked = is_there && (!is_stored || self.is_confirmed(ground, voter, leader));
+            let is_asked = is_there && (!is_stored || self.is_confirmed(health, voter, leader));
             let parts = bottlenecks::round_trip(leader, voter)
                 .into_iter()
                 .zip([is_asked, is_stored, false]);
             let parts = parts.filter_map(|(part, is_passed)| (!is_passed).then_some(part));
             let parts =
-                parts.filter(|_| !has_confirmed(voter) && ground.fault(leader, voter).is_none());
-            self.may_reach(ground, leader, voter)
+                parts.filter(|_| !has_confirmed(voter) && health.fault(leader, voter).is_none());
+            self.may_reach(health, leader, voter)
                 .then(|| parts.collect::<Vec<_>>())
         };
         let is_majority = |agrees: &dyn Fn(ServerId) -> bool| {
-            let count = self.count(ground, leader, agrees);
+            let count = self.count(health, leader, agrees);
             count.have >= count.need
         };
         let is_quick = |voter| {
             route(voter).is_some_and(|parts| {
-                bottlenecks::is_prompt(ground, leader, voter)
-                    || bottlenecks::slow(ground, parts).is_none()
+                bottlenecks::is_prompt(health, leader, voter)
+                    || bottlenecks::slow(health, parts).is_none()
             })
         };
         // A message that left before its link became slow arrives at the old speed.
         let is_overtaken = |&(from, to): &(ServerId, ServerId)| {
-            let least = bottlenecks::latency(ground, from, to);
-            ground.moving().any(|message| {
+            let least = bottlenecks::latency(health, from, to);
+            health.moving().any(|message| {
                 (message.from, message.to) == (from.into(), to.into())
                     && message.arrives.since(message.sent) * 2 < least
             })
@@ -253,17 +253,17 @@ impl Position {
         if is_majority(&is_quick) {
             return None;
         }
-        let mut parts = bottlenecks::critical(ground, leader, route, is_majority);
+        let mut parts = bottlenecks::critical(health, leader, route, is_majority);
         // The leader's backlog may clear long before a voter that it needs has caught up.
-        let committed = ground.world.outline(leader)?.committed;
+        let committed = health.world.outline(leader)?.committed;
         let is_current = |voter| {
             route(voter).is_some()
-                && ground
+                && health
                     .world
                     .outline(voter)
                     .is_none_or(|own| own.last >= committed)
         };
-        if bottlenecks::congestion(ground, (leader, leader)).is_some() && !is_majority(&is_current)
+        if bottlenecks::congestion(health, (leader, leader)).is_some() && !is_majority(&is_current)
         {
             parts.retain(|part| *part != (leader, leader));
         }
@@ -271,16 +271,16 @@ impl Position {
         // No repair speeds up a confirmation that has left. Only a new round can overtake it, over both directions.
         let ways_out = parts
             .iter()
-            .filter(|(voter, to)| *to == leader && self.is_confirmed(ground, *voter, leader))
-            .filter(|part| bottlenecks::slow(ground, [**part]).is_some())
+            .filter(|(voter, to)| *to == leader && self.is_confirmed(health, *voter, leader))
+            .filter(|part| bottlenecks::slow(health, [**part]).is_some())
             .map(|(voter, _)| (leader, *voter));
-        bottlenecks::slow(ground, ways_out.chain(parts.clone())).filter(|_| is_known)
+        bottlenecks::slow(health, ways_out.chain(parts.clone())).filter(|_| is_known)
     }
 
     /// Whether the leader knows that a voter has it on disk.
-    fn is_held_by(self, ground: Ground<'_>, leader: ServerId, voter: ServerId) -> bool {
+    fn is_held_by(self, health: Health<'_>, leader: ServerId, voter: ServerId) -> bool {
         match self {
-            Self::Entry(index) => ground.raft(leader).is_some_and(|replica| {
+            Self::Entry(index) => health.raft(leader).is_some_and(|replica| {
                 let matched = if voter != leader {
                     let progress = replica.progress(voter);
                     progress.map_or(Index::ZERO, Progress::match_index)
@@ -291,7 +291,7 @@ impl Position {
                 };
                 matched >= index
             }),
-            Self::Transaction(zxid) => ground.zab(leader).is_some_and(|replica| {
+            Self::Transaction(zxid) => health.zab(leader).is_some_and(|replica| {
                 let mut outstanding = replica.outstanding();
                 outstanding.any(|(other, acks)| other == zxid && acks.contains(&voter))
             }),
@@ -299,41 +299,41 @@ impl Position {
     }
 
     /// Whether the leader has a voter's confirmation, or can still get it.
-    fn may_reach(self, ground: Ground<'_>, leader: ServerId, voter: ServerId) -> bool {
+    fn may_reach(self, health: Health<'_>, leader: ServerId, voter: ServerId) -> bool {
         let is_storing = || {
-            self.is_at(ground, leader, voter)
-                && ground.is_writing(voter)
-                && ground.fault(voter, voter).is_none()
+            self.is_at(health, leader, voter)
+                && health.is_writing(voter)
+                && health.fault(voter, voter).is_none()
         };
-        let answers = match ground.obstacle(leader, voter) {
+        let answers = match health.obstacle(leader, voter) {
             None => true,
             // What is on the disk already needs no write.
-            Some(Obstacle::DiskFull) => voter != leader && self.is_on_disk(ground, leader, voter),
+            Some(Obstacle::DiskFull) => voter != leader && self.is_on_disk(health, leader, voter),
             Some(Obstacle::Down | Obstacle::Paused | Obstacle::Observer) => false,
             // A voter that has the entry needs only the way back.
             Some(_) => {
-                ground.carries(voter, leader)
+                health.carries(voter, leader)
                     && (is_storing()
-                        || ground.is_arriving(leader, voter)
-                        || ground.has_backlog(voter))
+                        || health.is_arriving(leader, voter)
+                        || health.has_backlog(voter))
             }
         };
         answers
-            || ground.has_backlog(leader)
-            || self.is_held_by(ground, leader, voter)
-            || self.is_confirmed(ground, voter, leader)
+            || health.has_backlog(leader)
+            || self.is_held_by(health, leader, voter)
+            || self.is_confirmed(health, voter, leader)
     }
 
     /// Whether a voter's disk holds it.
-    fn is_on_disk(self, ground: Ground<'_>, leader: ServerId, voter: ServerId) -> bool {
+    fn is_on_disk(self, health: Health<'_>, leader: ServerId, voter: ServerId) -> bool {
         match self {
             Self::Entry(index) => {
-                let there = ground.raft(voter);
+                let there = health.raft(voter);
                 there.is_some_and(|it| it.durable_index() >= index)
-                    && self.is_at(ground, leader, voter)
+                    && self.is_at(health, leader, voter)
             }
             Self::Transaction(zxid) => {
-                let disk = ground.world.node(voter).map(|node| node.disk().image());
+                let disk = health.world.node(voter).map(|node| node.disk().image());
                 let disk = disk.and_then(|image| image.zab());
                 disk.is_some_and(|disk| disk.log.contains(zxid))
             }
@@ -341,23 +341,23 @@ impl Position {
     }
 
     /// Whether a voter has it, on disk or not.
-    fn is_at(self, ground: Ground<'_>, leader: ServerId, voter: ServerId) -> bool {
+    fn is_at(self, health: Health<'_>, leader: ServerId, voter: ServerId) -> bool {
         match self {
             Self::Entry(index) => {
-                let term = |id| ground.raft(id)?.log().term_at(index);
+                let term = |id| health.raft(id)?.log().term_at(index);
                 term(voter).is_some() && term(voter) == term(leader)
             }
-            Self::Transaction(zxid) => ground.zab(voter).is_some_and(|there| {
+            Self::Transaction(zxid) => health.zab(voter).is_some_and(|there| {
                 there.log().contains(zxid) || there.queued().any(|entry| entry.zxid == zxid)
             }),
         }
     }
 
     /// Whether a message is on its way that says so.
-    fn is_confirmed(self, ground: Ground<'_>, voter: ServerId, leader: ServerId) -> bool {
-        ground.between(voter, leader).any(|message| match (self, message) {
+    fn is_confirmed(self, health: Health<'_>, voter: ServerId, leader: ServerId) -> bool {
+        health.between(voter, leader).any(|message| match (self, message) {
             (Self::Entry(index), _) => {
-                let message = ground.world.raft_message(message);
+                let message = health.world.raft_message(message);
                 message.and_then(AnyMessage::acknowledged) >= Some(index)
             }
             (Self::Transaction(zxid), PeerMessage::Zab(message)) => {

@@ -1,7 +1,7 @@
 //! How long a connection between a Zab leader and a learner outlasts a cut.
 
 use super::claim::{Claim, Sequel, Statement};
-use super::health::Ground;
+use super::health::Health;
 use crate::ids::ServerId;
 use crate::machine::Timer;
 use crate::sim::PeerEnd;
@@ -9,12 +9,12 @@ use crate::time::Time;
 use crate::zab::{self, Channel};
 
 /// Adds the first connection that will end to the statement that names its link.
-pub(super) fn tell(ground: Ground<'_>, statements: &mut [Statement]) -> Option<()> {
-    if !ground.world.repeats_packets() {
+pub(super) fn tell(health: Health<'_>, statements: &mut [Statement]) -> Option<()> {
+    if !health.world.repeats_packets() {
         return None;
     }
-    let ends = ground.world.peer_ends();
-    let deadlines = ends.filter_map(|(end, _)| Some((deadline(ground, end)?, end.me, end.peer)));
+    let ends = health.world.peer_ends();
+    let deadlines = ends.filter_map(|(end, _)| Some((deadline(health, end)?, end.me, end.peer)));
     let (due, server, peer) = deadlines.min()?;
     let names_link = |claim: &Claim| {
         let mut obstacles = claim.cause().into_iter().flat_map(|cause| &cause.obstacles);
@@ -31,27 +31,27 @@ pub(super) fn tell(ground: Ground<'_>, statements: &mut [Statement]) -> Option<(
     statement.claims.push(Claim::GivesUp {
         server,
         peer,
-        within: due.since(ground.world.now()),
+        within: due.since(health.world.now()),
     });
     Some(())
 }
 
 /// When a server will close a connection on which it hears nothing, if that connection is still intact.
-fn deadline(ground: Ground<'_>, end: PeerEnd) -> Option<Time> {
+fn deadline(health: Health<'_>, end: PeerEnd) -> Option<Time> {
     let PeerEnd { me, peer, channel } = end;
-    let works = |id: ServerId| ground.is_awake(id) && !ground.has_backlog(id);
+    let works = |id: ServerId| health.is_awake(id) && !health.has_backlog(id);
     if channel == Channel::Election
-        || ground.carries(peer, me)
-        || !(works(me) && works(peer) && ground.world.is_intact(end))
+        || health.carries(peer, me)
+        || !(works(me) && works(peer) && health.world.is_intact(end))
     {
         return None;
     }
-    let (node, replica) = (ground.world.node(me)?, ground.zab(me)?);
+    let (node, replica) = (health.world.node(me)?, health.zab(me)?);
     // A message that had passed the middle of the link still arrives, and starts the wait again.
     let arriving =
-        (ground.moving()).filter(|message| (message.from, message.to) == (peer.into(), me.into()));
+        (health.moving()).filter(|message| (message.from, message.to) == (peer.into(), me.into()));
     let last_arrival = arriving.map(|message| message.arrives).max();
-    let heard = last_arrival.map(|at| node.clock().local(at.max(ground.world.now())));
+    let heard = last_arrival.map(|at| node.clock().local(at.max(health.world.now())));
     let rings_at = |timer| node.rings_at(Timer::Zab(timer));
     if channel == Channel::ToLearner {
         let next_check = node.clock().local(rings_at(zab::Timer::Tick)?);

@@ -1,7 +1,7 @@
 //! A cluster without a leader: whether any server can win, and what keeps each from winning.
 
 use super::claim::{Cause, Chance, Claim, Statement};
-use super::health::{Ground, Obstacle};
+use super::health::{Health, Obstacle};
 use super::{bottlenecks, campaigns, delays, zab_election};
 use crate::contract::gated;
 use crate::ids::ServerId;
@@ -10,65 +10,65 @@ use crate::server::ServerRole;
 use crate::sim::Node;
 use crate::zab::Phase;
 
-pub(super) fn tell(ground: Ground<'_>) -> Statement {
-    let runs_raft = ground.protocol().runs_raft();
-    let standstill = impossible(ground).or_else(|| {
+pub(super) fn tell(health: Health<'_>) -> Statement {
+    let runs_raft = health.protocol().runs_raft();
+    let standstill = impossible(health).or_else(|| {
         if runs_raft {
-            delays::votes_too_late(ground)
+            delays::votes_too_late(health)
         } else {
-            gated!("zab", zab_election::standstill(ground))
+            gated!("zab", zab_election::standstill(health))
         }
     });
     if let Some(claims) = standstill {
         return Topic::Leadership.state(Urgency::Stuck, claims);
     }
     let mut claims = if runs_raft {
-        campaigns::without_leader(ground)
+        campaigns::without_leader(health)
     } else {
-        gated!("zab", Vec::from_iter(zab_election::under_way(ground)))
+        gated!("zab", Vec::from_iter(zab_election::under_way(health)))
     };
     let has_begun = !matches!(claims.first(), None | Some(Claim::WillStand { .. }));
-    let followed = || ground.awake().map(|id| ground.world.outline(id)?.leader);
+    let followed = || health.awake().map(|id| health.world.outline(id)?.leader);
     let crashed = followed()
         .flatten()
-        .find(|leader| ground.world.outline(*leader).is_none());
+        .find(|leader| health.world.outline(*leader).is_none());
     if let Some(leader) = crashed.filter(|_| !has_begun) {
         if claims.is_empty() && followed().all(|followed| followed == crashed) {
             claims.push(Claim::Unnoticed(leader));
         }
         claims.insert(0, Claim::LeaderDown(leader));
-    } else if is_certain(ground, None) {
+    } else if is_certain(health, None) {
         claims.insert(0, Claim::NoLeaderYet);
     } else {
         claims.insert(0, Claim::NoLeader);
-        let mut able: Vec<_> = ground.awake().filter(|id| could_win(ground, *id)).collect();
+        let mut able: Vec<_> = health.awake().filter(|id| could_win(health, *id)).collect();
         // Under Zab, every voter adopts the best vote, so a quick server cannot win in place of a slow one.
         if !runs_raft && let Some(first) = able.first() {
-            able = Vec::from_iter(gated!("zab", zab_election::favourite(ground, *first)));
+            able = Vec::from_iter(gated!("zab", zab_election::favourite(health, *first)));
         }
-        claims.extend(delays::of_majority(ground, &able));
+        claims.extend(delays::of_majority(health, &able));
     }
     Topic::Leadership.state(Urgency::Deciding, claims)
 }
 
 /// What keeps a voter from ever electing a candidate. A later term does not, because the candidate can raise its own.
 pub(super) fn lasting_obstacle(
-    ground: Ground<'_>,
+    health: Health<'_>,
     candidate: ServerId,
     voter: ServerId,
 ) -> Option<Obstacle> {
-    ground
+    health
         .fault(candidate, voter)
-        .or_else(|| objection(ground, candidate, voter))
+        .or_else(|| objection(health, candidate, voter))
 }
 
 /// What a Raft voter finds wrong with a candidate's log (Raft §5.4.1) or priority.
 pub(super) fn objection(
-    ground: Ground<'_>,
+    health: Health<'_>,
     candidate: ServerId,
     voter: ServerId,
 ) -> Option<Obstacle> {
-    let (candidate, voter) = ground.raft(candidate).zip(ground.raft(voter))?;
+    let (candidate, voter) = health.raft(candidate).zip(health.raft(voter))?;
     let (theirs, mine) = (candidate.log().last_position(), voter.log().last_position());
     if theirs < mine && voter.rules().up_to_date_vote {
         return Some(Obstacle::NewerLog);
@@ -77,129 +77,129 @@ pub(super) fn objection(
 }
 
 /// Whether a server could win an election that begins now.
-pub(super) fn could_win(ground: Ground<'_>, candidate: ServerId) -> bool {
-    ground.may_stand(candidate)
-        && ground.elects(candidate, |voter| {
-            lasting_obstacle(ground, candidate, voter).is_none()
+pub(super) fn could_win(health: Health<'_>, candidate: ServerId) -> bool {
+    health.may_stand(candidate)
+        && health.elects(candidate, |voter| {
+            lasting_obstacle(health, candidate, voter).is_none()
         })
 }
 
 /// Why a server wins neither its present election nor a later one. Faults alone are named if they are enough.
-pub(super) fn chance(ground: Ground<'_>, candidate: ServerId) -> Chance {
-    if could_win(ground, candidate) || is_undecided(ground, candidate) {
+pub(super) fn chance(health: Health<'_>, candidate: ServerId) -> Chance {
+    if could_win(health, candidate) || is_undecided(health, candidate) {
         Chance::Unknown
-    } else if ground.reaches_quorum(candidate) {
-        Chance::Blocked(ground.cause(candidate, |voter| {
-            lasting_obstacle(ground, candidate, voter)
+    } else if health.reaches_quorum(candidate) {
+        Chance::Blocked(health.cause(candidate, |voter| {
+            lasting_obstacle(health, candidate, voter)
         }))
     } else {
-        Chance::Blocked(ground.cause(candidate, |voter| ground.fault(candidate, voter)))
+        Chance::Blocked(health.cause(candidate, |voter| health.fault(candidate, voter)))
     }
 }
 
 /// Whether what a server has gathered, or what is on its way, may make it leader in spite of the obstacles.
-fn is_undecided(ground: Ground<'_>, candidate: ServerId) -> bool {
-    if ground.has_backlog(candidate) {
+fn is_undecided(health: Health<'_>, candidate: ServerId) -> bool {
+    if health.has_backlog(candidate) {
         true
-    } else if ground.protocol().runs_raft() {
-        campaigns::can_still_win(ground, candidate) || campaigns::may_change_logs(ground, candidate)
+    } else if health.protocol().runs_raft() {
+        campaigns::can_still_win(health, candidate) || campaigns::may_change_logs(health, candidate)
     } else {
-        gated!("zab", zab_election::is_undecided(ground, candidate))
+        gated!("zab", zab_election::is_undecided(health, candidate))
     }
 }
 
 /// Whether an election is only a matter of time: a possible winner belongs to a group of sound servers with sound links,
 /// which no other server can disturb. The group must not contain `without`.
-pub(super) fn is_certain(ground: Ground<'_>, without: Option<ServerId>) -> bool {
-    let Some(winner) = ground
+pub(super) fn is_certain(health: Health<'_>, without: Option<ServerId>) -> bool {
+    let Some(winner) = health
         .awake()
-        .find(|id| Some(*id) != without && could_win(ground, *id))
+        .find(|id| Some(*id) != without && could_win(health, *id))
     else {
         return false;
     };
-    let (group, others): (Vec<_>, Vec<_>) = ground
+    let (group, others): (Vec<_>, Vec<_>) = health
         .awake()
-        .partition(|id| *id == winner || ground.talk(winner, *id));
-    let (least, most) = ground.world.settings().raft.election_timeout;
-    let voters = ground.groups(winner);
+        .partition(|id| *id == winner || health.talk(winner, *id));
+    let (least, most) = health.world.settings().raft.election_timeout;
+    let voters = health.groups(winner);
     let is_sound = |member: &ServerId| {
         Some(*member) != without
-            && (!ground.may_stand(*member) && ground.protocol().runs_raft()
-                || ground.groups(*member) == voters)
+            && (!health.may_stand(*member) && health.protocol().runs_raft()
+                || health.groups(*member) == voters)
             && group
                 .iter()
-                .all(|peer| bottlenecks::is_prompt(ground, *member, *peer))
-            && others.iter().all(|other| !ground.carries(*other, *member))
+                .all(|peer| bottlenecks::is_prompt(health, *member, *peer))
+            && others.iter().all(|other| !health.carries(*other, *member))
     };
-    let may_change = if ground.protocol().runs_raft() {
-        campaigns::may_change_logs(ground, winner)
+    let may_change = if health.protocol().runs_raft() {
+        campaigns::may_change_logs(health, winner)
     } else {
-        gated!("zab", zab_election::may_change_voters(ground, &group))
+        gated!("zab", zab_election::may_change_voters(health, &group))
     };
     // Equal timeouts can split the votes for ever.
     least < most
-        && !ground.world.network().flying().any(|message| message.held)
+        && !health.world.network().flying().any(|message| message.held)
         && !may_change
         && group.iter().all(is_sound)
 }
 
 /// The claims about a cluster in which no server can win.
-fn impossible(ground: Ground<'_>) -> Option<Vec<Claim>> {
-    if ground.awake().any(|id| could_win(ground, id))
-        || ground.awake().any(|id| is_undecided(ground, id))
+fn impossible(health: Health<'_>) -> Option<Vec<Claim>> {
+    if health.awake().any(|id| could_win(health, id))
+        || health.awake().any(|id| is_undecided(health, id))
     {
         return None;
     }
-    let all = || ground.nodes().map(Node::id);
+    let all = || health.nodes().map(Node::id);
     let mut configurations: Vec<_> = all()
-        .filter(|id| is_informed(ground, *id))
-        .map(|id| ground.groups(id))
+        .filter(|id| is_informed(health, *id))
+        .map(|id| health.groups(id))
         .filter(|groups| !groups[0].is_empty())
         .collect();
     configurations.dedup();
     // A file can make any server a voter when it restarts.
     let is_voter = |id: &ServerId| {
-        ground.world.past.has_files && !ground.world.is_retired(*id)
+        health.world.past.has_files && !health.world.is_retired(*id)
             || configurations
                 .iter()
                 .flatten()
                 .any(|voters| voters.contains(id))
     };
-    let failure = |id| Some((id, id, ground.fault(id, id)?));
+    let failure = |id| Some((id, id, health.fault(id, id)?));
     let mut cause = Cause {
         obstacles: all().filter(is_voter).filter_map(failure).collect(),
         reached: None,
     };
-    if ground.awake().next().is_none() {
+    if health.awake().next().is_none() {
         return Some(vec![Claim::NoneRunning(cause)]);
     }
-    let works = |voter| ground.fault(voter, voter).is_none();
-    let eligible = || ground.awake().filter(|id| ground.may_stand(*id));
+    let works = |voter| health.fault(voter, voter).is_none();
+    let eligible = || health.awake().filter(|id| health.may_stand(*id));
     // Links are blamed only if some server could win over sound ones.
     // Under Zab, they also keep a newer configuration from spreading.
-    if ground.has_connections() && configurations.len() > 1
+    if health.has_connections() && configurations.len() > 1
         || eligible()
-            .any(|id| ground.elects(id, |voter| works(voter) || has_helped(ground, id, voter)))
+            .any(|id| health.elects(id, |voter| works(voter) || has_helped(health, id, voter)))
     {
         let link = |(from, to)| {
             Some((
                 from,
                 to,
-                ground
+                health
                     .fault(from, to)
                     .filter(|fault| *fault >= Obstacle::Cut)?,
             ))
         };
         let is_cut =
-            eligible().any(|id| helpers(ground, id).any(|peer| link((id, peer)).is_some()));
+            eligible().any(|id| helpers(health, id).any(|peer| link((id, peer)).is_some()));
         // Even a server without a vote could bridge the links, as a candidate or with a newer configuration.
         let outsiders = all().filter(|id| {
-            let own = ground.world.configuration_of(*id);
+            let own = health.world.configuration_of(*id);
             // A former Raft voter may stand again, because it forgets that the change is committed.
             let may_stand = own.is_some_and(|own| !own.voters().is_empty());
             !is_voter(id)
-                && !ground.world.is_retired(*id)
-                && if ground.has_connections() {
+                && !health.world.is_retired(*id)
+                && if health.has_connections() {
                     configurations.len() > 1
                 } else {
                     may_stand && is_cut
@@ -207,19 +207,19 @@ fn impossible(ground: Ground<'_>) -> Option<Vec<Claim>> {
         });
         cause.obstacles.extend(outsiders.filter_map(failure));
         if is_cut {
-            let pairs = ground
+            let pairs = health
                 .awake()
-                .flat_map(|from| ground.awake().map(move |to| (from, to)));
+                .flat_map(|from| health.awake().map(move |to| (from, to)));
             cause.obstacles.extend(pairs.filter_map(link));
         }
     }
     // Servers that go by different voters need different votes, so no one count is true of them all.
-    let mut counts: Vec<_> = eligible().map(|id| ground.count(id, works)).collect();
+    let mut counts: Vec<_> = eligible().map(|id| health.count(id, works)).collect();
     if counts.is_empty() {
         counts.extend(
             configurations
                 .iter()
-                .map(|groups| ground.count_in(groups, &works)),
+                .map(|groups| health.count_in(groups, &works)),
         );
     }
     counts.dedup();
@@ -227,15 +227,15 @@ fn impossible(ground: Ground<'_>) -> Option<Vec<Claim>> {
         counts.pop().filter(|_| counts.is_empty()),
         cause,
     )];
-    let unconfigured: Vec<_> = ground
+    let unconfigured: Vec<_> = health
         .awake()
-        .filter(|id| ground.voters(*id).is_empty())
+        .filter(|id| health.voters(*id).is_empty())
         .collect();
     if eligible().next().is_none() && !unconfigured.is_empty() {
         claims.push(Claim::Unconfigured(unconfigured));
     }
-    if let Some(id) = eligible().find(|id| ground.reaches_quorum(*id))
-        && let Chance::Blocked(cause) = chance(ground, id)
+    if let Some(id) = eligible().find(|id| health.reaches_quorum(*id))
+        && let Chance::Blocked(cause) = chance(health, id)
     {
         claims.push(Claim::Outdated(id, cause));
     }
@@ -243,41 +243,41 @@ fn impossible(ground: Ground<'_>) -> Option<Vec<Claim>> {
 }
 
 /// A stopped server that lacks a committed entry may not know that it was removed.
-fn is_informed(ground: Ground<'_>, id: ServerId) -> bool {
-    let (term, committed) = ground.world.past.commit;
-    let raft = ground
+fn is_informed(health: Health<'_>, id: ServerId) -> bool {
+    let (term, committed) = health.world.past.commit;
+    let raft = health
         .world
         .raft_disk(id)
         .map(|disk| disk.log.last_position());
-    let zab = ground.world.nodes()[id.position()].disk().image().zab();
-    ground.is_awake(id)
-        || ground.may_be_split()
+    let zab = health.world.nodes()[id.position()].disk().image().zab();
+    health.is_awake(id)
+        || health.may_be_split()
         || raft.is_some_and(|last| (last.term.number(), last.index.number()) >= (term, committed))
         || zab.is_some_and(|disk| disk.last_zxid().number() >= committed)
 }
 
 /// Whether a voter may have done its part in a server's present election before it failed.
-fn has_helped(ground: Ground<'_>, id: ServerId, voter: ServerId) -> bool {
-    match ground.world.raft_disk(voter) {
+fn has_helped(health: Health<'_>, id: ServerId, voter: ServerId) -> bool {
+    match health.world.raft_disk(voter) {
         Some(disk) => {
             disk.hard.voted_for == Some(id)
-                && disk.hard.term.number() == ground.term(id)
-                && ground
+                && disk.hard.term.number() == health.term(id)
+                && health
                     .world
                     .outline(id)
                     .is_some_and(|own| own.role == ServerRole::Candidate)
         }
-        None => ground
+        None => health
             .zab(id)
             .is_some_and(|replica| replica.phase() == Phase::Synchronisation),
     }
 }
 
 /// A server's voters, and under Zab the servers that could tell it a newer configuration.
-fn helpers(ground: Ground<'_>, id: ServerId) -> impl Iterator<Item = ServerId> {
-    let version = move |id| Some(ground.zab(id)?.membership().active.version());
-    let informed = ground
+fn helpers(health: Health<'_>, id: ServerId) -> impl Iterator<Item = ServerId> {
+    let version = move |id| Some(health.zab(id)?.membership().active.version());
+    let informed = health
         .awake()
         .filter(move |peer| version(*peer) > version(id));
-    ground.voters(id).into_iter().chain(informed)
+    health.voters(id).into_iter().chain(informed)
 }

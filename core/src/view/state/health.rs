@@ -10,9 +10,9 @@ use crate::sim::{Body, InFlight, Node, Packet};
 use crate::sorting::SharedSort;
 use crate::zookeeper::Service;
 
-pub(super) use crate::sim::health::{Ground, Obstacle};
+pub(super) use crate::sim::health::{Health, Obstacle};
 
-impl<'a> Ground<'a> {
+impl<'a> Health<'a> {
     /// The servers that run and are not paused.
     pub(super) fn awake(self) -> impl Iterator<Item = ServerId> {
         self.nodes()

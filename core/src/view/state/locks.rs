@@ -1,20 +1,20 @@
 //! The clients of each lock, election and double barrier, grouped by how their recipes stand.
 
 use super::claim::{Claim, Contenders, Statement};
-use super::health::Ground;
+use super::health::Health;
 use super::standing::{Awaited, RecipeStanding, is_exclusive};
 use crate::client::recipes::Kind;
 use crate::ids::ClientId;
 use crate::sentence::{Topic, Urgency};
 use crate::sorted::SortedMap;
 
-pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
+pub(super) fn tell(health: Health<'_>, out: &mut Vec<Statement>) {
     let mut lines: SortedMap<&str, Contenders> = SortedMap::new();
     let mut barriers: SortedMap<(&str, usize, usize), Vec<ClientId>> = SortedMap::new();
-    for (id, node) in ground.world.clients() {
+    for (id, node) in health.world.clients() {
         for recipe in node.process().recipes() {
             let (path, kind) = (&*recipe.call().path, recipe.call().kind);
-            match RecipeStanding::of(ground.world, node, recipe) {
+            match RecipeStanding::of(health.world, node, recipe) {
                 RecipeStanding::Waits(Awaited::Arrivals { have, need }) => {
                     barriers.get_or_default((path, have, need)).push(id);
                 }

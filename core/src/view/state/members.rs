@@ -1,20 +1,20 @@
 //! Membership changes and leadership transfers.
 
 use super::claim::{Cause, Claim, Position, Statement};
-use super::health::Ground;
+use super::health::Health;
 use crate::ids::ServerId;
 use crate::sentence::{Topic, Urgency};
 
-pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
-    let Some(leader) = ground.leaders().pop() else {
+pub(super) fn tell(health: Health<'_>, out: &mut Vec<Statement>) {
+    let Some(leader) = health.leaders().pop() else {
         return;
     };
-    let transfer = ground
+    let transfer = health
         .raft(leader)
         .and_then(|replica| Some(Claim::Transfer(leader, replica.transfer_target()?)));
-    let claims = change(ground, leader).into_iter().chain(transfer);
+    let claims = change(health, leader).into_iter().chain(transfer);
     for claim in claims {
-        let wait = obstacle(ground, &claim);
+        let wait = obstacle(health, &claim);
         out.push(
             Topic::Members.state(Urgency::Deciding, [claim].into_iter().chain(wait).collect()),
         );
@@ -22,11 +22,11 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
 }
 
 /// What keeps a change from ending by itself.
-fn obstacle(ground: Ground<'_>, change: &Claim) -> Option<Claim> {
+fn obstacle(health: Health<'_>, change: &Claim) -> Option<Claim> {
     let (servers, leader) = match change {
         Claim::Joint { leader, .. } => {
-            let waits = !ground.raft(*leader)?.configuration().leaves_by_itself()
-                && ground.world.is_configuration_committed(*leader);
+            let waits = !health.raft(*leader)?.configuration().leaves_by_itself()
+                && health.world.is_configuration_committed(*leader);
             return waits.then_some(Claim::StaysJoint(*leader));
         }
         Claim::Joining(newcomers, leader) => (&newcomers[..], *leader),
@@ -35,7 +35,7 @@ fn obstacle(ground: Ground<'_>, change: &Claim) -> Option<Claim> {
     };
     let obstacles: Vec<_> = servers
         .iter()
-        .filter_map(|id| Some((leader, *id, ground.fault(leader, *id)?)))
+        .filter_map(|id| Some((leader, *id, health.fault(leader, *id)?)))
         .collect();
     (!obstacles.is_empty()).then_some(Claim::Faults(Cause {
         obstacles,
@@ -44,14 +44,14 @@ fn obstacle(ground: Ground<'_>, change: &Claim) -> Option<Claim> {
 }
 
 /// A configuration that is not final, or one that waits for new servers.
-fn change(ground: Ground<'_>, leader: ServerId) -> Option<Claim> {
+fn change(health: Health<'_>, leader: ServerId) -> Option<Claim> {
     // A leader may not know that its predecessor or its successor has committed that far.
-    let is_decided = |position: u64| position <= ground.world.past.commit.1;
-    if let Some(replica) = ground.zab(leader) {
+    let is_decided = |position: u64| position <= health.world.past.commit.1;
+    if let Some(replica) = health.zab(leader) {
         let pending = replica.membership().pending();
         let pending = pending.filter(|pending| {
             !is_decided(pending.version().number())
-                && ground.world.past.commit.0 <= ground.term(leader)
+                && health.world.past.commit.0 <= health.term(leader)
         })?;
         let [old, new] = [&replica.membership().active, pending].map(|members| {
             let voters = members.voters().map(|(voter, _)| voter);
@@ -59,7 +59,7 @@ fn change(ground: Ground<'_>, leader: ServerId) -> Option<Claim> {
         });
         return difference(leader, &old, new, Position::Transaction(pending.version()));
     }
-    let replica = ground.raft(leader)?;
+    let replica = health.raft(leader)?;
     if let Some((_, newcomers @ [_, ..])) = replica.staged_change() {
         return Some(Claim::Joining(newcomers.to_vec(), leader));
     }

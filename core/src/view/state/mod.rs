@@ -54,7 +54,7 @@ use crate::spec::Replication;
 
 use claim::Statement;
 pub use client::has_left;
-use health::Ground;
+use health::Health;
 pub(crate) use hitches::{hitch, may_have_answer};
 pub(super) use session::has_session_ended;
 pub use session::session_status;
@@ -99,7 +99,7 @@ fn of_processes(world: &World) -> Vec<Sentence> {
     let own = (super::Pictures::of(world).state_line)(world);
     if protocol.paxos().is_some() {
         let mut sentences = paxos::tell(world, own);
-        sentences.splice(1..1, delays::promises_too_late(Ground { world }));
+        sentences.splice(1..1, delays::promises_too_late(Health { world }));
         return sentences;
     }
     if protocol.service().is_some() && !protocol.runs_raft() {
@@ -108,12 +108,12 @@ fn of_processes(world: &World) -> Vec<Sentence> {
     if let lies @ [_, ..] = &lies::tell(world)[..] {
         return lies.to_vec();
     }
-    let ground = Ground { world };
+    let health = Health { world };
     let mut sentences = Vec::from_iter(super::form::fuzzy::sentence(world));
     sentences.extend(
         statements_of(world)
             .iter()
-            .map(|statement| statement.sentence(ground)),
+            .map(|statement| statement.sentence(health)),
     );
     sentences.extend(own);
     if world.load().is_some() {
@@ -142,11 +142,11 @@ pub(super) fn diagnose(world: &World, weakens: bool) -> Vec<Statement> {
             reads::tell,
             catch_up::tell,
         ] {
-            tell(Ground { world }, &mut statements);
+            tell(Health { world }, &mut statements);
         }
-        connections::tell(Ground { world }, &mut statements);
+        connections::tell(Health { world }, &mut statements);
         if weakens {
-            variant::weaken(Ground { world }, &mut statements);
+            variant::weaken(Health { world }, &mut statements);
         }
     }
     statements

@@ -1,7 +1,7 @@
 //! Clients that read an old state, because their server lacks something.
 
 use super::claim::{Claim, Position, Statement};
-use super::health::Ground;
+use super::health::Health;
 use crate::client::State;
 use crate::digest::Digest;
 use crate::ids::ServerId;
@@ -9,12 +9,12 @@ use crate::raft::{Content, Index};
 use crate::sentence::{Topic, Urgency};
 use crate::zookeeper::{Command, Request, Update};
 
-pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
-    let leader = ground.leaders().last().copied();
-    let Some(leader) = leader.filter(|leader| ground.can_commit(*leader)) else {
+pub(super) fn tell(health: Health<'_>, out: &mut Vec<Statement>) {
+    let leader = health.leaders().last().copied();
+    let Some(leader) = leader.filter(|leader| health.can_commit(*leader)) else {
         return;
     };
-    for (id, node) in ground.world.clients() {
+    for (id, node) in health.world.clients() {
         let client = node.process();
         let server = client.server();
         if node.is_killed()
@@ -29,10 +29,10 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
         if pending.any(|it| it.request.as_ref().is_none_or(Request::is_replicated)) {
             continue;
         }
-        let Some(lacks) = missing(ground, leader, server) else {
+        let Some(lacks) = missing(health, leader, server) else {
             continue;
         };
-        let urgency = if ground.obstacle(leader, server).is_none() {
+        let urgency = if health.obstacle(leader, server).is_none() {
             Urgency::Passing
         } else {
             Urgency::Notable
@@ -49,13 +49,13 @@ pub(super) fn tell(ground: Ground<'_>, out: &mut Vec<Statement>) {
 }
 
 /// The last committed change of the tree that a server has not applied.
-fn missing(ground: Ground<'_>, leader: ServerId, server: ServerId) -> Option<Position> {
+fn missing(health: Health<'_>, leader: ServerId, server: ServerId) -> Option<Position> {
     // Many entries change no znode. A tree knows its digest, so the comparison takes no longer for a large one.
-    let tree = |id| Some(Digest::of(ground.server(id)?.service().tree()));
-    if ground.are_apart(leader, server) || tree(leader) == tree(server) {
+    let tree = |id| Some(Digest::of(health.server(id)?.service().tree()));
+    if health.are_apart(leader, server) || tree(leader) == tree(server) {
         return None;
     }
-    let (there, applied) = (ground.server(leader)?, ground.server(server)?.applied());
+    let (there, applied) = (health.server(leader)?, health.server(server)?.applied());
     if let Some(replica) = there.zab() {
         // The zxid with which an epoch begins is no transaction.
         let last = replica.log().last_where(|zxid| zxid <= replica.last_zxid());

@@ -1,7 +1,7 @@
 //! What has become of a client's session. The state line, the cards and the panels all ask here.
 
 use super::claim::{Claim, SessionEnd, Silence, Statement};
-use super::health::Ground;
+use super::health::Health;
 use super::standing::{RecipeStanding, is_exclusive};
 use crate::client::{Client, State};
 use crate::ids::{ClientId, ServerId, SessionId};
@@ -41,22 +41,22 @@ fn owners<'a>(
 
 /// Whether the end of a client's session is known to be committed.
 pub(in crate::view) fn has_session_ended(world: &World, client: &Client) -> bool {
-    let (ground, Some(session)) = (Ground { world }, session_of(client)) else {
+    let (health, Some(session)) = (Health { world }, session_of(client)) else {
         return false;
     };
     // One ensemble may have ended a session that lives on in another.
-    if ground.may_be_split() {
+    if health.may_be_split() {
         return false;
     }
     // A server that is behind may lack the session because it has not applied the opening yet. Any answer in the session
     // has a zxid at or after the opening, and a leader that has committed in its own term has applied it.
     let knows_opening = || {
         client.last_zxid() > Zxid::ZERO
-            || (ground.leaders().pop())
-                .and_then(|leader| ground.server(leader))
+            || (health.leaders().pop())
+                .and_then(|leader| health.server(leader))
                 .is_some_and(Server::knows_all_sessions)
     };
-    let serving = ground
+    let serving = health
         .nodes()
         .filter_map(Node::server)
         .filter(|server| server.zab().is_none_or(zab::Replica::is_serving));
@@ -95,30 +95,30 @@ pub fn session_status(world: &World, id: ClientId) -> SessionStatus {
     if has_session_ended(world, client) {
         return SessionStatus::Ended;
     }
-    let ground = Ground { world };
-    let leader = ground
+    let health = Health { world };
+    let leader = health
         .leaders()
         .into_iter()
-        .rfind(|leader| !ground.are_apart(client.server(), *leader));
+        .rfind(|leader| !health.are_apart(client.server(), *leader));
     leader
-        .and_then(|leader| timer(ground, leader, session_of(client)?))
+        .and_then(|leader| timer(health, leader, session_of(client)?))
         .map_or(SessionStatus::Untimed, SessionStatus::Running)
 }
 
-fn timer(ground: Ground<'_>, leader: ServerId, session: SessionId) -> Option<TimerView> {
-    let (server, clock) = (ground.server(leader)?, ground.world.node(leader)?.clock());
+fn timer(health: Health<'_>, leader: ServerId, session: SessionId) -> Option<TimerView> {
+    let (server, clock) = (health.server(leader)?, health.world.node(leader)?.clock());
     Some(TimerView {
         remaining: clock
             .true_time(server.session_deadline(session)?)
-            .since(ground.world.now()),
+            .since(health.world.now()),
         total: server.service().session(session)?.timeout(),
     })
 }
 
 /// A session that the leader will end, or that has ended without its client knowing.
-pub(super) fn tell(ground: Ground<'_>, id: ClientId, node: ClientNode<'_>) -> Option<Statement> {
+pub(super) fn tell(health: Health<'_>, id: ClientId, node: ClientNode<'_>) -> Option<Statement> {
     let (client, session) = (node.process(), session_of(node.process())?);
-    if let Some(end) = end_of(ground.world, client) {
+    if let Some(end) = end_of(health.world, client) {
         let urgency = if end == SessionEnd::Closing {
             Urgency::Passing
         } else {
@@ -126,18 +126,18 @@ pub(super) fn tell(ground: Ground<'_>, id: ClientId, node: ClientNode<'_>) -> Op
         };
         // The sentence about a lock says that its holder's session has ended.
         let is_told = client.recipes().any(|recipe| {
-            let standing = RecipeStanding::of(ground.world, node, recipe);
+            let standing = RecipeStanding::of(health.world, node, recipe);
             is_exclusive(recipe.call().kind) && matches!(standing, RecipeStanding::Mistaken(_))
         });
         return (!client.state().is_over() && !node.is_killed() && !is_told)
             .then(|| Topic::Session.state(urgency, vec![Claim::SessionEnded(id, end)]));
     }
-    let leader = ground.leader_for(client.server())?;
-    let service = ground
+    let leader = health.leader_for(client.server())?;
+    let service = health
         .server(leader)
         .filter(|server| server.knows_all_sessions())?
         .service();
-    let TimerView { remaining, total } = timer(ground, leader, session)?;
+    let TimerView { remaining, total } = timer(health, leader, session)?;
     let silence = match (node.is_killed(), node.is_paused()) {
         (true, _) => Silence::Killed,
         (_, true) => Silence::Paused,
@@ -148,20 +148,20 @@ pub(super) fn tell(ground: Ground<'_>, id: ClientId, node: ClientNode<'_>) -> Op
         !owner.is_killed() && !owner.is_paused() && !owner.process().state().is_over()
     };
     let is_taken_over =
-        owners(ground.world, client).any(|(other, owner)| other != id && is_active(owner));
+        owners(health.world, client).any(|(other, owner)| other != id && is_active(owner));
     // The leader looks for silent sessions twice a tick.
-    let clock = ground.world.node(leader)?.clock();
+    let clock = health.world.node(leader)?.clock();
     let end = clock.true_time(
-        ground.server(leader)?.session_deadline(session)?
-            + ground.world.settings().tick.fraction(1, 2),
+        health.server(leader)?.session_deadline(session)?
+            + health.world.settings().tick.fraction(1, 2),
     );
     // A leader with too many uncommitted bytes cannot propose the expiry, and starts the timer again.
-    let may_refuse = ground
+    let may_refuse = health
         .raft(leader)
         .is_some_and(|replica| replica.settings().max_uncommitted_bytes > 0);
     let is_timed =
-        !may_refuse && ground.is_backed(leader) && !is_news_under_way(ground, leader, client);
-    let left = is_timed.then(|| end.since(ground.world.now()));
+        !may_refuse && health.is_backed(leader) && !is_news_under_way(health, leader, client);
+    let left = is_timed.then(|| end.since(health.world.now()));
     if is_taken_over
         || silence == Silence::Unknown && (left.is_none() || client.state() == State::Expired)
     {
@@ -191,8 +191,8 @@ pub(super) fn tell(ground: Ground<'_>, id: ClientId, node: ClientNode<'_>) -> Op
 }
 
 /// Whether the leader may yet hear of something that the client has sent, which restarts the session's timer.
-fn is_news_under_way(ground: Ground<'_>, leader: ServerId, client: &Client) -> bool {
-    let (world, Some(session)) = (ground.world, session_of(client)) else {
+fn is_news_under_way(health: Health<'_>, leader: ServerId, client: &Client) -> bool {
+    let (world, Some(session)) = (health.world, session_of(client)) else {
         return false;
     };
     // A request or a move counts as news, too, when it gets to the leader and when it is applied.
@@ -218,19 +218,19 @@ fn is_news_under_way(ground: Ground<'_>, leader: ServerId, client: &Client) -> b
         message => matches!(message, PeerMessage::Forward(_)) && is_asking,
     };
     let is_sending = |id: ClientId| {
-        ground
+        health
             .moving()
             .any(|message| message.from == id.into() && matches!(message.body, Body::ToServer(..)))
     };
     let may_report = |id| {
-        ground.has_backlog(id)
-            || ground
+        health.has_backlog(id)
+            || health
                 .server(id)
                 .is_some_and(|server| server.will_report(session) || server.has_unapplied(session))
     };
     // The handshake of a connection that the client has long left can reach the log late.
     let has_open_move =
-        ground
+        health
             .raft(leader)
             .zip(world.outline(leader))
             .is_some_and(|(replica, own)| {
@@ -239,14 +239,14 @@ fn is_news_under_way(ground: Ground<'_>, leader: ServerId, client: &Client) -> b
                     .any(|command| command.session == session && command.session_verb().is_some())
             });
     has_open_move
-        || ground
+        || health
             .awake()
-            .any(|id| ground.carries(id, leader) && may_report(id))
+            .any(|id| health.carries(id, leader) && may_report(id))
         || is_asking
             && world
                 .outline(leader)
                 .is_some_and(|leader| leader.applied < leader.last)
-        || ground
+        || health
             .arriving(leader)
             .any(|(_, message)| is_report(message))
         || owners(world, client).any(|(id, _)| is_sending(id))

@@ -2,7 +2,7 @@
 //! this module compares its belief with the cluster. Everything on the screen words this answer, and decides nothing more.
 
 use super::claim::{Hitch, SessionEnd};
-use super::health::Ground;
+use super::health::Health;
 use super::hitches::{is_arriving, no_answer};
 use super::session::end_of;
 use crate::client::recipes::{Kind, Progress, Running};
@@ -74,7 +74,7 @@ pub enum OperationStanding {
 impl RecipeStanding {
     /// How one recipe of a client stands now.
     pub fn of(world: &World, node: ClientNode<'_>, recipe: &Running) -> Self {
-        let (ground, client) = (Ground { world }, node.process());
+        let (health, client) = (Health { world }, node.process());
         let progress = recipe.progress();
         match progress {
             _ if node.is_killed() => return Self::Killed,
@@ -89,14 +89,14 @@ impl RecipeStanding {
             Progress::Unsure if recipe.had_it() => return Self::Unsure,
             Progress::Unsure | Progress::Running | Progress::Holds => {}
         }
-        let newest = ground.newest_service(client.server());
+        let newest = health.newest_service(client.server());
         match (progress, end_of(world, client)) {
             // A cache keeps its copy, whatever becomes of its session.
             (Progress::Holds, _) if recipe.call().is_cache() => Self::Holds,
             (Progress::Holds, Some(SessionEnd::Expired)) => Self::Mistaken(Loss::SessionExpired),
             (Progress::Holds, Some(_)) => Self::Mistaken(Loss::SessionEnded),
             (Progress::Holds, None) if !is_exclusive(recipe.call().kind) => Self::Holds,
-            (Progress::Holds, None) => holder(ground, newest, client, recipe),
+            (Progress::Holds, None) => holder(health, newest, client, recipe),
             (_, Some(_)) => Self::Stranded,
             (_, None) if client.session().is_none() => Self::Waits(Awaited::Session),
             (_, None) => {
@@ -127,14 +127,14 @@ impl RecipeStanding {
 
 impl OperationStanding {
     pub(crate) fn of(world: &World, id: ClientId, client: &Client, operation: &Operation) -> Self {
-        let ground = Ground { world };
+        let health = Health { world };
         let is_answer = |frame: &ToClient| matches!(frame, ToClient::Reply { xid, .. } if client.operation_of(*xid) == Some(operation.number));
         if client.state() != State::Connected {
             Self::Unsent
-        } else if is_arriving(ground, client, is_answer) {
+        } else if is_arriving(health, client, is_answer) {
             Self::AnswerOnItsWay
         } else {
-            Self::Sent(no_answer(ground, id, client, operation))
+            Self::Sent(no_answer(health, id, client, operation))
         }
     }
 }
@@ -146,7 +146,7 @@ pub(in crate::view) const fn is_exclusive(kind: Kind) -> bool {
 
 /// A client with a living session believes that it holds a lock or leads. Only revocable locks watch their own znode.
 fn holder(
-    ground: Ground<'_>,
+    health: Health<'_>,
     newest: Option<&Service>,
     client: &Client,
     recipe: &Running,
@@ -156,11 +156,11 @@ fn holder(
         service.last_zxid() >= client.last_zxid()
             && created.is_none_or(|created| recipe.token().is_some_and(|token| token != created))
     };
-    let clients = ground.world.clients();
+    let clients = health.world.clients();
     let seen = clients.map(|(_, node)| node.process().last_zxid()).max();
     if newest.is_some_and(is_deleted) {
         RecipeStanding::Mistaken(Loss::Deleted)
-    } else if newest.map(Service::last_zxid) < seen || ground.may_be_split() {
+    } else if newest.map(Service::last_zxid) < seen || health.may_be_split() {
         RecipeStanding::Unconfirmed
     } else {
         RecipeStanding::Holds

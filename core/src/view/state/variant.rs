@@ -1,16 +1,16 @@
 //! The state line under a variant of Raft. Predictions rely on the correct rules, so only the present is described.
 
 use super::claim::{Cause, Chance, Claim, Leader, Position, Power, Statement};
-use super::health::Ground;
+use super::health::Health;
 use crate::sentence::{Topic, Urgency};
 
-pub(super) fn weaken(ground: Ground<'_>, statements: &mut Vec<Statement>) {
-    let roles = roles(ground);
+pub(super) fn weaken(health: Health<'_>, statements: &mut Vec<Statement>) {
+    let roles = roles(health);
     statements.retain_mut(|statement| {
         statement.claims = statement
             .claims
             .drain(..)
-            .filter_map(|claim| observed(ground, claim))
+            .filter_map(|claim| observed(health, claim))
             .collect();
         statement.urgency = statement.urgency.max(roles.urgency);
         !statement.claims.is_empty()
@@ -19,7 +19,7 @@ pub(super) fn weaken(ground: Ground<'_>, statements: &mut Vec<Statement>) {
 }
 
 /// The part of a claim that holds whatever the servers' rules are.
-fn observed(ground: Ground<'_>, claim: Claim) -> Option<Claim> {
+fn observed(health: Health<'_>, claim: Claim) -> Option<Claim> {
     if matches!(
         claim,
         Claim::NoneRunning(_) | Claim::Unsent { .. } | Claim::Paused(_) | Claim::Disconnected(..)
@@ -27,22 +27,22 @@ fn observed(ground: Ground<'_>, claim: Claim) -> Option<Claim> {
         return Some(claim);
     }
     let mut obstacles = claim.cause()?.obstacles.clone();
-    obstacles.retain(|(from, to, obstacle)| ground.fault(*from, *to) == Some(*obstacle));
+    obstacles.retain(|(from, to, obstacle)| health.fault(*from, *to) == Some(*obstacle));
     (!obstacles.is_empty()).then_some(Claim::Faults(Cause {
         obstacles,
         reached: None,
     }))
 }
 
-fn roles(ground: Ground<'_>) -> Statement {
-    let (urgency, claims) = match ground.leaders()[..] {
+fn roles(health: Health<'_>) -> Statement {
+    let (urgency, claims) = match health.leaders()[..] {
         [] => {
-            let candidates = ground
+            let candidates = health
                 .awake()
-                .filter(|id| ground.campaigns(*id) && !ground.is_pre_candidate(*id));
+                .filter(|id| health.campaigns(*id) && !health.is_pre_candidate(*id));
             let campaigns = candidates.take(3).map(|candidate| Claim::Stands {
                 candidate,
-                term: ground.term(candidate),
+                term: health.term(candidate),
                 is_pre_vote: false,
                 chance: Chance::Unknown,
             });
@@ -51,7 +51,7 @@ fn roles(ground: Ground<'_>) -> Statement {
                 [Claim::NoLeader].into_iter().chain(campaigns).collect(),
             )
         }
-        [leader] => match ground.raft(leader) {
+        [leader] => match health.raft(leader) {
             Some(replica) if replica.commit_index() < replica.log().last_index() => {
                 let entry = Position::Entry(replica.commit_index().next());
                 (
@@ -64,7 +64,7 @@ fn roles(ground: Ground<'_>) -> Statement {
         ref all => {
             let all = all.iter().map(|&id| Leader {
                 id,
-                term: ground.term(id),
+                term: health.term(id),
                 power: Power::Unknown,
             });
             (Urgency::Stuck, vec![Claim::Leaders(all.collect())])

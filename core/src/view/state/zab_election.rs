@@ -3,7 +3,7 @@
 use super::claim::{Chance, Claim, Limit};
 use super::delays;
 use super::election::{chance, could_win};
-use super::health::{Ground, Obstacle};
+use super::health::{Health, Obstacle};
 use crate::ids::ServerId;
 use crate::machine::Timer;
 use crate::server::PeerMessage;
@@ -12,42 +12,42 @@ use crate::time::Duration;
 use crate::zab::{self, Channel, Message, Phase, Replica, ServerState, ToLearner, Vote};
 
 /// An election that goes on and can end, or else the wait that holds it up.
-pub(super) fn under_way(ground: Ground<'_>) -> Option<Claim> {
-    let vote = |id| ground.zab(id)?.vote();
+pub(super) fn under_way(health: Health<'_>) -> Option<Claim> {
+    let vote = |id| health.zab(id)?.vote();
     let best = |state| {
-        let voters = ground
+        let voters = health
             .awake()
-            .filter(|id| ground.zab(*id).map(Replica::state) == Some(state));
+            .filter(|id| health.zab(*id).map(Replica::state) == Some(state));
         let mut votes = crate::sorted::SortedSet::new();
         votes.extend(voters.filter_map(vote));
         votes
             .into_iter()
-            .rfind(|vote| could_win(ground, vote.leader))
+            .rfind(|vote| could_win(health, vote.leader))
     };
     if let Some(Vote { leader, .. }) = best(ServerState::Leading) {
         return Some(Claim::Elected {
             leader,
-            has_epoch: ground.zab(leader)?.phase() == Phase::Synchronisation,
+            has_epoch: health.zab(leader)?.phase() == Phase::Synchronisation,
         });
     }
-    let is_free = |id| ground.zab(id).map(Replica::state) == Some(ServerState::Looking);
+    let is_free = |id| health.zab(id).map(Replica::state) == Some(ServerState::Looking);
     let best = best(ServerState::Looking);
-    if best.is_none_or(|best| !ground.decide(best.leader, is_free))
-        && let Some(claim) = ground.awake().find_map(|id| stranded(ground, id))
+    if best.is_none_or(|best| !health.decide(best.leader, is_free))
+        && let Some(claim) = health.awake().find_map(|id| stranded(health, id))
     {
         return Some(claim);
     }
     let best = best?;
     let supports = |voter| {
-        ground.is_awake(voter) && vote(voter).is_some_and(|vote| vote.leader == best.leader)
+        health.is_awake(voter) && vote(voter).is_some_and(|vote| vote.leader == best.leader)
     };
     let (count, candidate) = (
-        ground.count(best.leader, supports),
-        ground.zab(best.leader)?,
+        health.count(best.leader, supports),
+        health.zab(best.leader)?,
     );
     // The ring shows the candidate's own count, which lacks the votes that are under way or that came after its quorum.
     let looks_decided = count.have >= count.need && candidate.state() == ServerState::Looking;
-    let mut uncounted = ground.voters(best.leader);
+    let mut uncounted = health.voters(best.leader);
     uncounted.retain(|voter| {
         let is_counted = (candidate.ballots())
             .any(|(from, ballot)| from == *voter && ballot.vote.leader == best.leader);
@@ -57,94 +57,94 @@ pub(super) fn under_way(ground: Ground<'_>) -> Option<Claim> {
 }
 
 /// The voters that wait in vain for the same leader as `follower`, and so take part in no other election.
-fn stranded(ground: Ground<'_>, follower: ServerId) -> Option<Claim> {
-    let leader = ground.zab(follower)?.leader()?;
-    ground.zab(leader).filter(|_| !could_win(ground, leader))?;
-    let mut followers = ground.voters(leader);
+fn stranded(health: Health<'_>, follower: ServerId) -> Option<Claim> {
+    let leader = health.zab(follower)?.leader()?;
+    health.zab(leader).filter(|_| !could_win(health, leader))?;
+    let mut followers = health.voters(leader);
     followers.retain(|id| {
         *id != leader
-            && ground.is_awake(*id)
-            && ground.zab(*id).and_then(Replica::leader) == Some(leader)
-            && !(ground.is_awake(leader) && ground.talk(leader, *id))
+            && health.is_awake(*id)
+            && health.zab(*id).and_then(Replica::leader) == Some(leader)
+            && !(health.is_awake(leader) && health.talk(leader, *id))
     });
     followers.first()?;
-    let waits = followers.iter().map(|id| time_left(ground, *id, leader));
+    let waits = followers.iter().map(|id| time_left(health, *id, leader));
     Some(Claim::Stranded {
         deadline: waits.reduce(|one, other| Some(one?.max(other?)))?,
-        cause: ground.cause(leader, |voter| ground.fault(leader, voter)),
+        cause: health.cause(leader, |voter| health.fault(leader, voter)),
         followers,
         leader,
     })
 }
 
 /// When a follower gives up on its leader, if no message of that leader can start the wait again.
-fn time_left(ground: Ground<'_>, id: ServerId, leader: ServerId) -> Option<(Duration, Limit)> {
+fn time_left(health: Health<'_>, id: ServerId, leader: ServerId) -> Option<(Duration, Limit)> {
     let is_under_way = |from: ServerId, to: ServerId| {
-        ground.moving().any(|message| {
+        health.moving().any(|message| {
             (message.from, message.to) == (from.into(), to.into())
                 && matches!(message.body, Body::Wire(wire, _) if wire.channel != Channel::Election)
         })
     };
-    let may_send = ground.is_awake(leader)
-        && ground.carries(leader, id)
+    let may_send = health.is_awake(leader)
+        && health.carries(leader, id)
         && (is_under_way(id, leader)
-            || ground.is_writing(leader)
-            || ground.has_backlog(leader)
-            || may_gather_quorum(ground, leader));
-    if may_send || is_under_way(leader, id) || ground.has_backlog(id) {
+            || health.is_writing(leader)
+            || health.has_backlog(leader)
+            || may_gather_quorum(health, leader));
+    if may_send || is_under_way(leader, id) || health.has_backlog(id) {
         return None;
     }
-    let due = (ground.world.node(id)?).rings_at(Timer::Zab(zab::Timer::Silence))?;
-    let limit = if ground.zab(id)?.has_leaders_history() {
+    let due = (health.world.node(id)?).rings_at(Timer::Zab(zab::Timer::Silence))?;
+    let limit = if health.zab(id)?.has_leaders_history() {
         Limit::Sync
     } else {
         Limit::Init
     };
-    Some((due.since(ground.world.now()), limit))
+    Some((due.since(health.world.now()), limit))
 }
 
 /// Whether an elected server may still get the answers that end its present phase.
-fn may_gather_quorum(ground: Ground<'_>, id: ServerId) -> bool {
-    ground.decide(id, |voter| {
-        let fault = ground.fault(id, voter);
+fn may_gather_quorum(health: Health<'_>, id: ServerId) -> bool {
+    health.decide(id, |voter| {
+        let fault = health.fault(id, voter);
         fault.is_none()
-            || fault == Some(Obstacle::DiskFull) && !ground.is_writing(voter)
-            || (ground.zab(id))
+            || fault == Some(Obstacle::DiskFull) && !health.is_writing(voter)
+            || (health.zab(id))
                 .is_some_and(|replica| replica.gathered().any(|other| other == voter))
-            || ground.between(voter, id).next().is_some()
+            || health.between(voter, id).next().is_some()
     })
 }
 
 /// Every voter adopts the best vote that it hears, so one server that cannot lead keeps the others from leading, too.
-pub(super) fn standstill(ground: Ground<'_>) -> Option<Vec<Claim>> {
-    let favourite = favourite(ground, ground.awake().find(|id| could_win(ground, *id))?)?;
+pub(super) fn standstill(health: Health<'_>) -> Option<Vec<Claim>> {
+    let favourite = favourite(health, health.awake().find(|id| could_win(health, *id))?)?;
     // A voter that has found its leader no longer adopts a better vote.
-    if matches!(under_way(ground), Some(Claim::Elected { leader, .. }) if leader != favourite && ground.decide(leader, |voter| ground.follows(voter, leader)))
+    if matches!(under_way(health), Some(Claim::Elected { leader, .. }) if leader != favourite && health.decide(leader, |voter| health.follows(voter, leader)))
     {
         return None;
     }
     // Servers whose files name other voters may elect no leader, even when every fault is repaired.
-    let voters = |id| Some(ground.world.configuration_of(id)?.voters().to_vec());
-    let mut others = ground.voters(favourite).into_iter();
-    if ground.world.past.has_files && others.any(|id| voters(id) != voters(favourite)) {
+    let voters = |id| Some(health.world.configuration_of(id)?.voters().to_vec());
+    let mut others = health.voters(favourite).into_iter();
+    if health.world.past.has_files && others.any(|id| voters(id) != voters(favourite)) {
         return None;
     }
-    match chance(ground, favourite) {
+    match chance(health, favourite) {
         Chance::Blocked(cause) => Some(vec![Claim::NoLeader, Claim::Favourite(favourite, cause)]),
-        _ => delays::epoch_too_late(ground, favourite),
+        _ => delays::epoch_too_late(health, favourite),
     }
 }
 
 /// The best candidate among the voters whose votes can spread to `server`.
-pub(super) fn favourite(ground: Ground<'_>, server: ServerId) -> Option<ServerId> {
-    let (mut reached, mut others, mut next) = (vec![server], ground.voters(server), 0);
+pub(super) fn favourite(health: Health<'_>, server: ServerId) -> Option<ServerId> {
+    let (mut reached, mut others, mut next) = (vec![server], health.voters(server), 0);
     while let Some(&from) = reached.get(next) {
-        reached.extend(others.extract_if(.., |id| ground.is_awake(*id) && ground.talk(from, *id)));
+        reached.extend(others.extract_if(.., |id| health.is_awake(*id) && health.talk(from, *id)));
         next += 1;
     }
     // A server that leaves its leader replays its log before it votes.
     let rank = |id: &ServerId| {
-        ground.zab(*id).map(|replica| {
+        health.zab(*id).map(|replica| {
             (
                 replica.current_epoch(),
                 replica.last_zxid().max(replica.log().last()),
@@ -154,13 +154,13 @@ pub(super) fn favourite(ground: Ground<'_>, server: ServerId) -> Option<ServerId
     };
     reached
         .into_iter()
-        .filter(|id| ground.may_stand(*id))
+        .filter(|id| health.may_stand(*id))
         .max_by_key(rank)
 }
 
 /// Whether a proposed configuration is on its way to one of `servers`, which would then need a quorum of it, too.
-pub(super) fn may_change_voters(ground: Ground<'_>, servers: &[ServerId]) -> bool {
-    let mut arriving = servers.iter().flat_map(|id| ground.arriving(*id));
+pub(super) fn may_change_voters(health: Health<'_>, servers: &[ServerId]) -> bool {
+    let mut arriving = servers.iter().flat_map(|id| health.arriving(*id));
     arriving.any(|(_, message)| {
         matches!(message, PeerMessage::Zab(message)
             if matches!(&**message, Message::ToLearner(ToLearner::Proposal { entry }) if entry.configuration.is_some()))
@@ -168,14 +168,14 @@ pub(super) fn may_change_voters(ground: Ground<'_>, servers: &[ServerId]) -> boo
 }
 
 /// Whether a server is about to get its last acknowledgements, or to learn of other voters.
-pub(super) fn is_undecided(ground: Ground<'_>, id: ServerId) -> bool {
-    let Some(replica) = ground.zab(id) else {
+pub(super) fn is_undecided(health: Health<'_>, id: ServerId) -> bool {
+    let Some(replica) = health.zab(id) else {
         return false;
     };
     let is_synchronising =
         replica.state() == ServerState::Leading && replica.phase() == Phase::Synchronisation;
     let has_news = |peer| {
-        ground.zab(peer).is_some_and(|peer| {
+        health.zab(peer).is_some_and(|peer| {
             peer.membership().active.version() > replica.membership().active.version()
         })
     };
@@ -183,12 +183,12 @@ pub(super) fn is_undecided(ground: Ground<'_>, id: ServerId) -> bool {
     let is_changing = replica.membership().pending().is_some()
         && replica
             .leader()
-            .is_some_and(|leader| ground.between(leader, id).next().is_some());
-    is_synchronising && may_gather_quorum(ground, id)
+            .is_some_and(|leader| health.between(leader, id).next().is_some());
+    is_synchronising && may_gather_quorum(health, id)
         || is_changing
-        || ground.awake().any(|peer| {
+        || health.awake().any(|peer| {
             has_news(peer)
-                && ground.talk(id, peer)
-                && (ground.voters(id).contains(&peer) || ground.voters(peer).contains(&id))
+                && health.talk(id, peer)
+                && (health.voters(id).contains(&peer) || health.voters(peer).contains(&id))
         })
 }

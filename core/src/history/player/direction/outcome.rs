@@ -7,7 +7,7 @@ use crate::gist::FactKind;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::script::{Condition, Fact, Seen, ServerRef, ServerState};
 use crate::sentence::{About, Part, Sentence, Topic, Urgency, listed, verb, words};
-use crate::sim::health::Ground;
+use crate::sim::health::Health;
 use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::view::causes::Moment;
@@ -140,7 +140,7 @@ impl Player {
             .iter()
             .find(|said| said.urgency == Urgency::Stuck && is_about_leader(said))?;
         leader_of(world)
-            .is_none_or(|leader| !Ground { world }.can_commit(leader))
+            .is_none_or(|leader| !Health { world }.can_commit(leader))
             .then_some(said)
     }
 

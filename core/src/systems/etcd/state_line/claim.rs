@@ -3,7 +3,7 @@
 use crate::etcd::fact::{list, prize};
 use crate::ids::{ClientId, ServerId};
 use crate::sentence::{Part, verb, words};
-use crate::sim::health::Ground;
+use crate::sim::health::Health;
 use crate::time::Duration;
 use crate::view::claim::Hitch;
 
@@ -133,11 +133,11 @@ impl Claim {
         clippy::too_many_lines,
         reason = "the table has one row for each kind of claim"
     )]
-    pub(super) fn words(self, ground: Ground<'_>) -> Vec<Part> {
+    pub(super) fn words(self, health: Health<'_>) -> Vec<Part> {
         let but = |id, at, obstacle: Option<Obstacle>| match obstacle {
             None => words!["."],
             Some(Obstacle::Unreachable(hitch)) => {
-                words![", but ", ground.hitch(id, at, hitch), "."]
+                words![", but ", health.hitch(id, at, hitch), "."]
             }
             Some(Obstacle::NoMember) => words![", but ", at, " is not a member."],
             Some(Obstacle::Starting) => {

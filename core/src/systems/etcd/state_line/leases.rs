@@ -7,7 +7,7 @@ use crate::etcd::{fast_clock, live_clients};
 use crate::ids::{ClientId, ServerId};
 use crate::sentence::Urgency;
 use crate::sim::World;
-use crate::sim::health::Ground;
+use crate::sim::health::Health;
 use crate::view::leader_of;
 
 pub(super) fn tell(world: &World, store: &Store) -> Vec<Said> {
@@ -94,7 +94,7 @@ fn next_expiry(world: &World, leader: ServerId, store: &Store) -> Option<Said> {
     );
     let urgency = keeper.map_or(Urgency::Notable, |_| Urgency::Deciding);
     // An expiry is an entry, which a leader without a majority cannot commit.
-    Ground { world }.is_backed(leader).then(|| {
+    Health { world }.is_backed(leader).then(|| {
         (
             urgency,
             vec![Claim::Expires {

@@ -15,7 +15,7 @@ use super::{Etcd, committed, live_clients};
 use crate::ids::{ClientId, ServerId};
 use crate::raft::RaftServer;
 use crate::sentence::{Say, Sentence, Urgency, words};
-use crate::sim::health::Ground;
+use crate::sim::health::Health;
 use crate::sim::host::ClientState;
 use crate::sim::{Node, World};
 use crate::time::Duration;
@@ -33,7 +33,7 @@ pub(super) fn tell(world: &World) -> Vec<Sentence> {
         for claim in claims {
             words![
                 if parts.is_empty() { "" } else { " " },
-                claim.words(Ground { world })
+                claim.words(Health { world })
             ]
             .say(&mut parts);
         }
@@ -204,10 +204,10 @@ fn waits(world: &World, id: ClientId, client: &Client) -> Option<Said> {
         .filter_map(|node| world.replica(node.id()));
     let newest = replicas.max_by_key(|replica| replica.configured_at());
     let is_member = newest.is_some_and(|replica| replica.configuration().contains(at));
-    let ground = Ground { world };
+    let health = Health { world };
     let hears_leader = || {
         let mut peers = world.nodes().iter().map(Node::id);
-        peers.any(|peer| world.leads(peer) && ground.is_arriving(peer, at))
+        peers.any(|peer| world.leads(peer) && health.is_arriving(peer, at))
     };
     let unready = server(world, at).and_then(|server| match () {
         () if server.is_outside() => (!is_member).then_some(Obstacle::NoMember),
@@ -222,11 +222,11 @@ fn waits(world: &World, id: ClientId, client: &Client) -> Option<Said> {
     });
     let is_owed = server(world, at).is_some_and(|server| server.owes_answer(id));
     // What has left the server already may be the answer.
-    let obstacle = hitch(ground, id, at, is_owed)
+    let obstacle = hitch(health, id, at, is_owed)
         .map(Obstacle::Unreachable)
         .or(unready)
         .filter(|_| {
-            !is_connected || !ground.is_arriving(at, id) && !may_have_answer(ground, id, at)
+            !is_connected || !health.is_arriving(at, id) && !may_have_answer(health, id, at)
         });
     let (urgency, claim) = if is_connected {
         (

@@ -9,13 +9,13 @@ use crate::sentence::{Part, words};
 use crate::sim::World;
 use crate::sorting::SharedSort;
 use crate::time::Duration;
-use crate::view::state::health::Ground;
+use crate::view::state::health::Health;
 
 /// The shortest time in which a majority can answer a proposer, and how long its lease lasts, if that is no longer.
-fn late_round_trip(ground: Ground<'_>, proposer: &dyn AnyReplica) -> Option<(Duration, Duration)> {
-    let (world, id) = (ground.world, proposer.id());
+fn late_round_trip(health: Health<'_>, proposer: &dyn AnyReplica) -> Option<(Duration, Duration)> {
+    let (world, id) = (health.world, proposer.id());
     let limit = world.settings().master_round_trip_limit()?;
-    let lease = until(ground, id, local(ground, id) + limit);
+    let lease = until(health, id, local(health, id) + limit);
     let one_way =
         |from: ServerId, to: ServerId| world.network().link(from.into(), to.into()).latency.0;
     let mut round_trips: Vec<_> = proposer
@@ -24,7 +24,7 @@ fn late_round_trip(ground: Ground<'_>, proposer: &dyn AnyReplica) -> Option<(Dur
         .iter()
         .copied()
         .filter(|voter| {
-            hindered(ground, proposer)
+            hindered(health, proposer)
                 .iter()
                 .all(|(server, _)| server != voter)
         })
@@ -51,20 +51,20 @@ fn explain((round_trip, lease): (Duration, Duration)) -> Vec<Part> {
 }
 
 /// Why this master cannot renew its lease, if slow links are the reason.
-pub(super) fn too_slow(ground: Ground<'_>, master: &dyn AnyReplica) -> Option<Vec<Part>> {
-    late_round_trip(ground, master).map(explain)
+pub(super) fn too_slow(health: Health<'_>, master: &dyn AnyReplica) -> Option<Vec<Part>> {
+    late_round_trip(health, master).map(explain)
 }
 
 /// The same, if it is so for every server that could be elected.
 pub(super) fn nobody_in_time(
-    ground: Ground<'_>,
+    health: Health<'_>,
     replicas: &[&dyn AnyReplica],
 ) -> Option<Vec<Part>> {
     let able = replicas
         .iter()
-        .filter(|replica| replica.may_campaign() && reaches_majority(ground, **replica));
+        .filter(|replica| replica.may_campaign() && reaches_majority(health, **replica));
     let late: Option<Vec<_>> = able
-        .map(|replica| late_round_trip(ground, *replica))
+        .map(|replica| late_round_trip(health, *replica))
         .collect();
     late?.into_iter().min().map(explain)
 }

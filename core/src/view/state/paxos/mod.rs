@@ -2,7 +2,7 @@
 
 mod lease;
 
-use super::health::{Ground, Obstacle};
+use super::health::{Health, Obstacle};
 use super::words::hindrances;
 use crate::ids::ServerId;
 use crate::paxos::{AnyReplica, Role, Slot, slots};
@@ -16,8 +16,8 @@ type Said = (Urgency, Vec<Part>);
 
 /// The sentences about Paxos, merged with those of the service.
 pub(super) fn tell(world: &World, own: Vec<Sentence>) -> Vec<Sentence> {
-    let ground = Ground { world };
-    let replicas: Vec<_> = ground
+    let health = Health { world };
+    let replicas: Vec<_> = health
         .nodes()
         .filter_map(|it| world.paxos_replica(it.id()))
         .collect();
@@ -28,14 +28,14 @@ pub(super) fn tell(world: &World, own: Vec<Sentence>) -> Vec<Sentence> {
         .collect();
     masters.shared_sort_by_key(|it| it.promised());
     let mut said = Vec::new();
-    let master = masters.pop().filter(|it| is_heeded(ground, *it));
-    let has_lease = master.is_some_and(|master| lease_left(ground, master).is_some());
-    match (master, lease::nobody_in_time(ground, &replicas)) {
+    let master = masters.pop().filter(|it| is_heeded(health, *it));
+    let has_lease = master.is_some_and(|master| lease_left(health, master).is_some());
+    match (master, lease::nobody_in_time(health, &replicas)) {
         (_, Some(reason)) if !has_lease => {
             said.push((Urgency::Stuck, words!["No master can answer: ", reason]));
         }
         (Some(master), _) => {
-            said.push(office(ground, master));
+            said.push(office(health, master));
             said.extend(open_slot(master));
             said.extend(replicas.iter().filter_map(|it| hole(*it, master)).take(1));
             said.extend(master.coming_members().map(|(from, members)| {
@@ -58,7 +58,7 @@ pub(super) fn tell(world: &World, own: Vec<Sentence>) -> Vec<Sentence> {
                 )
             }));
         }
-        (None, _) => said.push(election(ground, &replicas)),
+        (None, _) => said.push(election(health, &replicas)),
     }
     said.extend(lease::wrong_clock(world).map(|parts| (Urgency::Notable, parts)));
     for replica in replicas.iter().filter(|it| !it.votes()) {
@@ -84,70 +84,70 @@ fn slot(slot: Slot) -> Part {
 }
 
 /// How long it is until a server's clock shows a time.
-fn until(ground: Ground<'_>, id: ServerId, local: Time) -> Duration {
-    let clock = ground.world.nodes()[id.position()].clock();
-    clock.true_time(local).since(ground.world.now())
+fn until(health: Health<'_>, id: ServerId, local: Time) -> Duration {
+    let clock = health.world.nodes()[id.position()].clock();
+    clock.true_time(local).since(health.world.now())
 }
 
-fn local(ground: Ground<'_>, id: ServerId) -> Time {
-    ground.world.nodes()[id.position()]
+fn local(health: Health<'_>, id: ServerId) -> Time {
+    health.world.nodes()[id.position()]
         .clock()
-        .local(ground.world.now())
+        .local(health.world.now())
 }
 
 /// What keeps voters from answering a proposer. A higher ballot does not: the proposer can raise its own.
-fn hindered(ground: Ground<'_>, proposer: &dyn AnyReplica) -> Vec<(ServerId, Obstacle)> {
+fn hindered(health: Health<'_>, proposer: &dyn AnyReplica) -> Vec<(ServerId, Obstacle)> {
     let voters = proposer.members().voters().iter();
     voters
-        .filter_map(|voter| Some((*voter, ground.fault(proposer.id(), *voter)?)))
+        .filter_map(|voter| Some((*voter, health.fault(proposer.id(), *voter)?)))
         .collect()
 }
 
-fn reaches_majority(ground: Ground<'_>, proposer: &dyn AnyReplica) -> bool {
-    let hindered = hindered(ground, proposer);
+fn reaches_majority(health: Health<'_>, proposer: &dyn AnyReplica) -> bool {
+    let hindered = hindered(health, proposer);
     let helps = |id| {
         hindered.iter().all(|(it, _)| *it != id)
-            && ground
+            && health
                 .world
                 .paxos_replica(id)
                 .is_some_and(AnyReplica::votes)
     };
-    ground.is_awake(proposer.id()) && proposer.members().is_majority(helps)
+    health.is_awake(proposer.id()) && proposer.members().is_majority(helps)
 }
 
-fn lease_left(ground: Ground<'_>, master: &dyn AnyReplica) -> Option<Duration> {
-    let now = local(ground, master.id());
+fn lease_left(health: Health<'_>, master: &dyn AnyReplica) -> Option<Duration> {
+    let now = local(health, master.id());
     let end = master.lease_end().filter(|end| *end > now)?;
     Some(until(
-        ground,
+        health,
         master.id(),
         end.min(now + master.settings().lease),
     ))
 }
 
 /// A master that has neither a majority nor a lease is no news any more: the election is.
-fn is_heeded(ground: Ground<'_>, master: &dyn AnyReplica) -> bool {
-    reaches_majority(ground, master) || lease_left(ground, master).is_some()
+fn is_heeded(health: Health<'_>, master: &dyn AnyReplica) -> bool {
+    reaches_majority(health, master) || lease_left(health, master).is_some()
 }
 
 /// Why some voters do not answer, as a clause.
-fn absent(ground: Ground<'_>, proposer: &dyn AnyReplica) -> Vec<Part> {
-    match &hindered(ground, proposer)[..] {
+fn absent(health: Health<'_>, proposer: &dyn AnyReplica) -> Vec<Part> {
+    match &hindered(health, proposer)[..] {
         [] => words!["too many disks are lost"],
         hindered => hindrances(hindered, proposer.id(), "round"),
     }
 }
 
-fn office(ground: Ground<'_>, master: &dyn AnyReplica) -> Said {
+fn office(health: Health<'_>, master: &dyn AnyReplica) -> Said {
     let (id, ballot) = (master.id(), master.promised());
-    match (master.reign(), lease_left(ground, master)) {
-        (_, Some(left)) if !reaches_majority(ground, master) => {
+    match (master.reign(), lease_left(health, master)) {
+        (_, Some(left)) if !reaches_majority(health, master) => {
             let parts = words![
                 id,
                 " cannot renew its master lease, which ends within ",
                 left,
                 ": ",
-                absent(ground, master),
+                absent(health, master),
                 "."
             ];
             (Urgency::Deciding, parts)
@@ -169,7 +169,7 @@ fn office(ground: Ground<'_>, master: &dyn AnyReplica) -> Said {
             (Urgency::Deciding, parts)
         }
         (Some(_), None) => {
-            let reason = lease::too_slow(ground, master).map_or_else(
+            let reason = lease::too_slow(health, master).map_or_else(
                 || words![" until a majority renews the lease in time."],
                 |reason| words![": ", reason],
             );
@@ -185,7 +185,7 @@ fn office(ground: Ground<'_>, master: &dyn AnyReplica) -> Said {
                 id,
                 format!(" is the master of epoch {epoch}, with ballot {ballot}.")
             ];
-            if hindered(ground, master).is_empty() {
+            if hindered(health, master).is_empty() {
                 (Urgency::Calm, office)
             } else {
                 (
@@ -193,7 +193,7 @@ fn office(ground: Ground<'_>, master: &dyn AnyReplica) -> Said {
                     words![
                         office,
                         " ",
-                        absent(ground, master),
+                        absent(health, master),
                         ", but a majority answers."
                     ],
                 )
@@ -277,9 +277,9 @@ fn hole(replica: &dyn AnyReplica, master: &dyn AnyReplica) -> Option<Said> {
     ))
 }
 
-fn election(ground: Ground<'_>, replicas: &[&dyn AnyReplica]) -> Said {
+fn election(health: Health<'_>, replicas: &[&dyn AnyReplica]) -> Said {
     let eligible = || replicas.iter().copied().filter(|it| it.may_campaign());
-    let able = || eligible().filter(|it| reaches_majority(ground, *it));
+    let able = || eligible().filter(|it| reaches_majority(health, *it));
     if let Some(candidate) = able()
         .filter(|it| it.role() == Role::Candidate)
         .max_by_key(|it| it.promised())
@@ -304,9 +304,9 @@ fn election(ground: Ground<'_>, replicas: &[&dyn AnyReplica]) -> Said {
         return (Urgency::Deciding, parts);
     }
     let starts = able().filter_map(|it| {
-        let granted = it.granted_lease(local(ground, it.id())).map(|(_, end)| end);
+        let granted = it.granted_lease(local(health, it.id())).map(|(_, end)| end);
         Some((
-            until(ground, it.id(), granted.max(Some(it.election_deadline()?))?),
+            until(health, it.id(), granted.max(Some(it.election_deadline()?))?),
             it.id(),
         ))
     });
@@ -322,10 +322,10 @@ fn election(ground: Ground<'_>, replicas: &[&dyn AnyReplica]) -> Said {
             ],
         );
     }
-    let reason = match eligible().min_by_key(|it| hindered(ground, *it).len()) {
-        Some(nearest) => absent(ground, nearest),
+    let reason = match eligible().min_by_key(|it| hindered(health, *it).len()) {
+        Some(nearest) => absent(health, nearest),
         None => {
-            uninformed(ground, replicas).unwrap_or_else(|| words!["no running server may vote"])
+            uninformed(health, replicas).unwrap_or_else(|| words!["no running server may vote"])
         }
     };
     (
@@ -339,8 +339,8 @@ fn election(ground: Ground<'_>, replicas: &[&dyn AnyReplica]) -> Said {
 }
 
 /// The running servers that a chosen change has made voters, but that have not learned of it, as a clause.
-fn uninformed(ground: Ground<'_>, replicas: &[&dyn AnyReplica]) -> Option<Vec<Part>> {
-    let members = ground.protocol().paxos()?.chosen_members(ground.world);
+fn uninformed(health: Health<'_>, replicas: &[&dyn AnyReplica]) -> Option<Vec<Part>> {
+    let members = health.protocol().paxos()?.chosen_members(health.world);
     let unaware = replicas
         .iter()
         .filter(|replica| !replica.members().is_voter(replica.id()));

@@ -5,11 +5,11 @@ use crate::quorum::Quorum;
 use crate::sentence::{Part, Say, join, verb, words};
 use crate::sorted::SortedMap;
 use crate::view::claim::{Cause, Chance, Count, Group, Obstacle, Position};
-use crate::view::state::health::Ground;
+use crate::view::state::health::Health;
 use crate::view::zab::place_of;
 use crate::zab::Pair;
 
-impl Ground<'_> {
+impl Health<'_> {
     pub(super) fn quorum_word(self) -> &'static str {
         match self.quorum() {
             Quorum::Majority => "a majority",

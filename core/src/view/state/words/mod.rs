@@ -10,7 +10,7 @@ use super::claim::{
     Cause, Chance, Claim, Count, Group, Hitch, Leader, Limit, Obstacle, Position, Postponed, Power,
     Sequel, SessionEnd, Settled, Silence, Statement,
 };
-use super::health::Ground;
+use super::health::Health;
 use super::standing::OperationStanding;
 use crate::ids::{ClientId, ServerId};
 use crate::sentence::{Part, Say, Sentence, join, verb, words};
@@ -21,10 +21,10 @@ pub(super) use clauses::hindrances;
 const NUMBERS: [&str; 6] = ["No", "One", "Two", "Three", "Four", "Five"];
 
 impl Statement {
-    pub(super) fn sentence(&self, ground: Ground<'_>) -> Sentence {
+    pub(super) fn sentence(&self, health: Health<'_>) -> Sentence {
         let mut parts = Vec::new();
         for claim in &self.claims {
-            words![if parts.is_empty() { "" } else { " " }, ground.words(claim)].say(&mut parts);
+            words![if parts.is_empty() { "" } else { " " }, health.words(claim)].say(&mut parts);
         }
         Sentence {
             topic: self.topic,
@@ -34,7 +34,7 @@ impl Statement {
     }
 }
 
-impl Ground<'_> {
+impl Health<'_> {
     #[allow(
         clippy::too_many_lines,
         reason = "the table has one row for each kind of claim"
