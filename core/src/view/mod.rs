@@ -66,8 +66,10 @@ use crate::time::{Duration, Time};
 
 pub use crate::concern::EntryId;
 pub use crate::message_kinds::Family;
+#[doc(hidden)]
+pub use crate::sentence::decimal;
 pub use crate::sentence::{About, Part, Sentence, Topic, Urgency};
-pub use crate::sim::ground::leader_of;
+pub use crate::sim::health::leader_of;
 pub use actual::what_is_so;
 pub use build::Scope;
 pub use client::{ClientView, OperationView, RecipeView, VerdictView};
@@ -109,7 +111,7 @@ pub(crate) use state::{hitch, may_have_answer};
 pub use storage::{CompartmentView, MachineView, RecordView, StorageView, storage_of};
 pub use story::line::{LineView, Tone, line_of};
 use story::record::news;
-pub(crate) use story::words::{List, plain_line};
+pub(crate) use story::words::plain_line;
 pub use story::{Episode, Outcome, RowView, sentence, story_of};
 pub use suggest::{Suggestion, suggestions_of};
 pub use system::SystemView;

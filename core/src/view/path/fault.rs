@@ -11,12 +11,12 @@ use crate::gist::FactKind;
 use crate::ids::{Endpoint, ServerId};
 use crate::server::ServerFact;
 use crate::sim::{Death, Fact, World, WorldFact};
-use crate::sorting::SharedSort;
+use crate::sorting::{SharedSort, distinct};
 use crate::spec::Ability;
 use crate::view::causes::{Message, Request, Trace, Trigger};
 use crate::view::story::rows::{fold, is_told};
 use crate::view::story::words::Wording;
-use crate::view::{line_of, state_of};
+use crate::view::{state_of, story::line::about};
 
 const MAX_REQUESTS: usize = 3;
 
@@ -330,8 +330,7 @@ impl Fault<'_> {
                 };
                 // A lease of etcd has no owner. It counts if the act names a client.
                 let named = || {
-                    line_of(moments[self.start].fact(FactKind::Act)?)
-                        .about
+                    about(moments[self.start].fact(FactKind::Act)?)
                         .endpoints
                         .into_iter()
                         .find(|end| {
@@ -357,12 +356,7 @@ impl Fault<'_> {
             })
             .collect();
         // The sender that has lost the most receivers says most about the fault.
-        let mut ways: Vec<_> = lost
-            .iter()
-            .map(|message| (message.from, message.to))
-            .collect();
-        ways.shared_sort();
-        ways.dedup();
+        let ways = distinct(lost.iter().map(|message| (message.from, message.to)));
         let (sender, _) = ways
             .chunk_by(|one, next| one.0 == next.0)
             .rev()

@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use super::List;
 use super::groups::transactions;
 use crate::explain::Explain;
+use crate::sentence::{decimal, listed};
 use crate::sim::{Abandonment, Fact, LinkSettings, Record, WorldFact};
 use crate::view::coordination::knowledge::conflict;
 use crate::view::story::record::{Circumstance, Session};
@@ -22,7 +22,7 @@ impl fmt::Display for Session {
 impl Circumstance {
     /// The reason that it gives for a record.
     pub(super) fn why(&self, record: &Record) -> Option<String> {
-        let who = List(record.who.as_slice());
+        let who = listed(record.who.as_slice());
         Some(match self {
             Self::Abandoned(Abandonment::Crashed(server)) => {
                 format!("{server} crashed before the link recovered")
@@ -105,11 +105,4 @@ pub(super) fn link_words(link: &LinkSettings, usual: &LinkSettings) -> String {
         return "it now has its usual speed".into();
     }
     clauses.join(", and ")
-}
-
-/// A number whose last `places` digits follow the point, without trailing zeros.
-fn decimal(number: u64, places: u32) -> String {
-    let (unit, width) = (10_u64.pow(places), places as usize);
-    let text = format!("{}.{:0width$}", number / unit, number % unit);
-    text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }

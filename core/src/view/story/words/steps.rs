@@ -1,19 +1,19 @@
 //! The steps of a figure, and their words. `history/player/direction` chooses among them before any is worded.
 
-use super::acts::{link, request_of};
+use super::acts::{link, partition, request_of};
 use super::groups::again;
-use super::{Clauses, List};
+use super::{Clauses, plain_line};
 use crate::concern::Applied;
 use crate::explain::Explain;
 use crate::gist::FactKind;
 use crate::ids::{ClientId, Endpoint};
 use crate::script::Command;
-use crate::sentence::verb;
+use crate::sentence::{listed, verb};
 use crate::sim::{DirectWrite, Fact, World, WorldFact};
 use crate::spec::Ability;
 use crate::time::Duration;
 use crate::view::NewsKind;
-use crate::view::causes::{Entry, Request, Trace};
+use crate::view::causes::{Entry, Request, Trace, Trigger};
 use crate::view::path::commit_words;
 use crate::view::story::{Run, rows::Group};
 
@@ -34,7 +34,8 @@ pub(crate) enum EntryStage {
     /// The client's server has passed the request on again.
     Retried,
     Copied,
-    Deleted,
+    /// The moment is that of the last deletion.
+    Deleted(usize),
     /// A crash has taken a copy that was not on disk.
     Forgotten,
     Committed,
@@ -55,27 +56,26 @@ pub(crate) enum Act<'a> {
 type Verbs = (&'static str, &'static str);
 
 fn conjugate(actors: &[Endpoint], (one, many): Verbs) -> String {
-    format!("{} {}", List(actors), verb(actors.len(), one, many))
+    format!("{} {}", listed(actors), verb(actors.len(), one, many))
 }
 
 impl Act<'_> {
     /// The process that it stops or starts, with its verb.
     fn process(&self) -> Option<(Endpoint, Verbs)> {
         let Self::World(fact) = self else { return None };
-        Some(match **fact {
-            WorldFact::Crashed { server, .. } => (server.into(), ("crashes", "crash")),
-            WorldFact::Restarted { server } => (server.into(), ("starts", "start")),
-            WorldFact::ClientKilled { client } => (client.into(), ("dies", "die")),
-            WorldFact::ClientStarted { client } => (client.into(), ("starts", "start")),
-            WorldFact::Paused { who } => (who, ("is paused", "are paused")),
-            WorldFact::Resumed { who, .. } => (who, ("wakes up", "wake up")),
-            WorldFact::Isolated { end } => (end, ("is cut off", "are cut off")),
-            WorldFact::TimerSet {
-                server,
-                rings_in: Duration::ZERO,
-            } => (server.into(), ("times out", "time out")),
+        let verbs = match **fact {
+            WorldFact::Crashed { .. } => ("crashes", "crash"),
+            WorldFact::Restarted { .. } | WorldFact::ClientStarted { .. } => ("starts", "start"),
+            WorldFact::ClientKilled { .. } => ("dies", "die"),
+            WorldFact::Paused { .. } => ("is paused", "are paused"),
+            WorldFact::Resumed { .. } => ("wakes up", "wake up"),
+            WorldFact::Isolated { .. } => ("is cut off", "are cut off"),
+            WorldFact::TimerSet { rings_in, .. } if rings_in == Duration::ZERO => {
+                ("times out", "time out")
+            }
             _ => return None,
-        })
+        };
+        Some((fact.process()?, verbs))
     }
 
     /// Whether it stops or starts a process or a link.
@@ -120,10 +120,7 @@ impl Act<'_> {
             Self::Write(write) => format!("{} is asked for {}", write.server, write.assignment),
             Self::World(WorldFact::HealedAll) => "the network heals".to_owned(),
             Self::World(WorldFact::Cut { from, to, both }) => link(from, to, *both, "is cut"),
-            Self::World(WorldFact::Partitioned { groups }) => {
-                let groups: Vec<_> = groups.iter().map(|group| List(group).to_string()).collect();
-                format!("the network separates {}", groups.join(" from "))
-            }
+            Self::World(WorldFact::Partitioned { groups }) => partition(groups),
             Self::World(WorldFact::MessageDropped { kind, from, to, .. }) => {
                 format!("{kind} from {from} to {to} is lost")
             }
@@ -151,6 +148,20 @@ fn acts(acts: &[Act<'_>]) -> String {
     }
 }
 
+/// What the command at `place` has done to processes or to the network, for the recap before a question.
+pub(super) fn faults(run: Run<'_>, place: usize) -> Option<String> {
+    let execution = &run.executions[place];
+    let records = run.moments.until(execution.last);
+    let mut own = records.take_while(|record| execution.covers(record.event));
+    own.find_map(|record| {
+        let Fact::World(fact) = &record.fact else {
+            return None;
+        };
+        let act = Act::World(fact);
+        (act.process().is_some() || act.network_label().is_some()).then(|| acts(&[act]))
+    })
+}
+
 /// The subjects of those acts that have the verb of the first, and that verb.
 fn together<'a>(
     acts: &[Act<'a>],
@@ -171,29 +182,26 @@ impl Step<'_> {
             Self::Acts(ref all) => return (acts(all), None),
             Self::Facts(ref group) => return facts(run, trace, group),
             Self::Watches(path) => {
-                let (clients, path) = (List(actors), path.escape_default());
+                let (clients, path) = (listed(actors), path.escape_default());
                 return (format!("the watches of {clients} on {path} fire"), None);
             }
             Self::Entry(request, entry, stage) => (request, entry, stage),
         };
         let (name, leader) = (trace.naming.name(entry), entry.leader);
         let call = format!("{}'s `{}`", request.id.client, request.operation.text);
-        let why = match stage {
-            EntryStage::Proposed => return (format!("{leader} appends {call} as {name}"), None),
+        match stage {
+            EntryStage::Proposed => (format!("{leader} appends {call} as {name}"), None),
             EntryStage::Retried => {
                 let text = format!("{leader} appends {call} again as {name}");
                 let why = "the client's server has passed it on a second time";
-                return (text, Some(why.into()));
+                (text, Some(why.into()))
             }
-            EntryStage::Committed => return commit(run.world, trace, request, entry, &call),
-            EntryStage::Copied => None,
-            EntryStage::Deleted => (run.world.settings().rules.truncate_only_on_conflict)
-                .then_some("the leader's log does not have it"),
-            EntryStage::Forgotten => Some("it is not on disk"),
-            EntryStage::Applied => Some("only now does it know that the entry is committed"),
-        };
-        let servers = conjugate(actors, stage.verbs());
-        (format!("{servers} {name}, {call}"), why.map(String::from))
+            EntryStage::Committed => commit(run.world, trace, request, entry, &call),
+            _ => {
+                let (servers, why) = stage.words(run.world, trace, actors);
+                (format!("{servers} {name}, {call}"), why)
+            }
+        }
     }
 
     /// A few words for its button.
@@ -209,10 +217,36 @@ impl Step<'_> {
 }
 
 impl EntryStage {
+    /// How a server has lost its copy at `moment`.
+    pub(crate) fn of_loss(trace: &Trace, moment: usize) -> Self {
+        let own = &trace.moments[moment];
+        match own.trigger {
+            Trigger::Command if !own.has(FactKind::Discard) => Self::Forgotten,
+            _ => Self::Deleted(moment),
+        }
+    }
+
+    /// What `servers` do with their copies of an entry, and why. Paths and figures share these words.
+    pub(crate) fn words(self, world: &World, trace: &Trace, servers: &[Endpoint]) -> Clauses {
+        let discard = |moment: usize| trace.moments[moment].fact(FactKind::Discard);
+        let why = match self {
+            Self::Deleted(moment) if let ([_], Some(record)) = (servers, discard(moment)) => {
+                plain_line(world, record).why
+            }
+            Self::Deleted(_) if world.settings().rules.truncate_only_on_conflict => {
+                Some("the leader's log does not have it".into())
+            }
+            Self::Forgotten => Some("it is not on disk".into()),
+            Self::Applied => Some("only now does it know that the entry is committed".into()),
+            _ => None,
+        };
+        (conjugate(servers, self.verbs()), why)
+    }
+
     const fn verbs(self) -> Verbs {
         match self {
             Self::Proposed | Self::Retried | Self::Copied => ("appends", "append"),
-            Self::Deleted => ("deletes", "delete"),
+            Self::Deleted(_) => ("deletes", "delete"),
             Self::Forgotten => ("loses", "lose"),
             Self::Committed => ("commits", "commit"),
             Self::Applied => ("applies", "apply"),

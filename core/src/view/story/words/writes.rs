@@ -1,9 +1,8 @@
 //! The words for direct writes and their fates.
 
-use super::List;
 use crate::base::direct::path_of;
 use crate::ids::{Endpoint, Zxid};
-use crate::sentence::verb;
+use crate::sentence::{entries, listed, verb};
 use crate::sim::{DirectWrite, World};
 use crate::spec::Ability;
 use crate::view::causes::Naming;
@@ -77,7 +76,7 @@ pub(crate) fn fate(
     .map(|(one, many)| verb(writes.len(), one, many));
     let subject = if is_headline { &values(writes) } else { they };
     let held =
-        |all: &[Endpoint]| format!("{} {} {them}", List(all), verb(all.len(), "has", "have"));
+        |all: &[Endpoint]| format!("{} {} {them}", listed(all), verb(all.len(), "has", "have"));
     match fate {
         Fate::Unsent => format!("{subject} {leave} with the next {}", heartbeat(world)),
         Fate::Open(holders) if holders.is_empty() => {
@@ -132,10 +131,7 @@ pub(crate) fn fate(
 /// `entries 2 to 4`, or `⟨1, 1⟩`.
 fn places(naming: Naming, writes: &[DirectWrite]) -> String {
     match (naming, writes) {
-        (Naming::Index, [_, _, ..]) => format!(
-            "entries {}",
-            span(writes, |write| write.entry.position.to_string())
-        ),
+        (Naming::Index, [first, .., last]) => entries(first.entry.position, last.entry.position),
         _ => span(writes, |write| naming.name_at(write.entry.position)),
     }
 }

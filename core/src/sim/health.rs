@@ -1,7 +1,5 @@
 //! Which servers reach each other, which one leads, and whether a quorum is possible. Scripts and views both ask.
 
-use std::collections::BTreeSet;
-
 use super::{Node, World};
 use crate::ids::{Endpoint, ServerId};
 use crate::quorum::Quorum;
@@ -12,9 +10,9 @@ use crate::zab;
 /// A link that loses this many messages of a million carries nothing.
 const ALL: u32 = 1_000_000;
 
-/// The world, as it is asked for the state line.
+/// The health of a cluster at one instant: which servers run, which of them reach each other, and which are a quorum.
 #[derive(Clone, Copy)]
-pub(crate) struct Ground<'a> {
+pub(crate) struct Health<'a> {
     pub(crate) world: &'a World,
 }
 
@@ -45,7 +43,7 @@ pub enum Obstacle {
     Later,
 }
 
-impl<'a> Ground<'a> {
+impl<'a> Health<'a> {
     pub(crate) fn protocol(self) -> Protocol {
         self.world.settings().protocol
     }
@@ -152,12 +150,8 @@ impl<'a> Ground<'a> {
         match (self.raft(of), self.zab(of)) {
             (Some(replica), _) => replica.deciders().is_quorum(self.quorum(), agrees),
             (_, Some(replica)) => {
-                let mut agreeing = BTreeSet::new();
-                agreeing.extend(self.voters(of).into_iter().filter(|id| agrees(*id)));
-                replica
-                    .needed_quorums()
-                    .iter()
-                    .all(|voters| voters.is_quorum(&agreeing))
+                let needed = replica.needed_quorums();
+                needed.iter().all(|voters| voters.has_quorum(agrees))
             }
             _ => false,
         }
@@ -174,6 +168,13 @@ impl<'a> Ground<'a> {
     }
 }
 
+impl World {
+    /// Whether a running server takes `leader` for its leader.
+    pub(crate) fn is_led_by(&self, id: ServerId, leader: ServerId) -> bool {
+        self.outline(id).and_then(|server| server.leader) == Some(leader)
+    }
+}
+
 /// The server that leads, as an onlooker would say: of those that run and lead, the one of the
 /// highest term or epoch.
 pub fn leader_of(world: &World) -> Option<ServerId> {
@@ -185,8 +186,8 @@ pub fn leader_of(world: &World) -> Option<ServerId> {
         .max_by_key(|id| world.outline(*id).map_or(0, |it| it.term))
 }
 
-/// Whether [`Ground::reaches_quorum`] holds of some server.
+/// Whether [`Health::reaches_quorum`] holds of some server.
 pub(crate) fn has_quorum(world: &World) -> bool {
-    let ground = Ground { world };
-    ground.nodes().any(|node| ground.reaches_quorum(node.id()))
+    let health = Health { world };
+    health.nodes().any(|node| health.reaches_quorum(node.id()))
 }

@@ -10,9 +10,9 @@ use crate::sim::{Body, InFlight, Node, Packet};
 use crate::sorting::SharedSort;
 use crate::zookeeper::Service;
 
-pub(super) use crate::sim::ground::{Ground, Obstacle};
+pub(super) use crate::sim::health::{Health, Obstacle};
 
-impl<'a> Ground<'a> {
+impl<'a> Health<'a> {
     /// The servers that run and are not paused.
     pub(super) fn awake(self) -> impl Iterator<Item = ServerId> {
         self.nodes()
@@ -128,11 +128,7 @@ impl<'a> Ground<'a> {
 
     /// Whether a server takes `leader` for its leader, and can help it.
     pub(super) fn follows(self, id: ServerId, leader: ServerId) -> bool {
-        self.obstacle(leader, id).is_none()
-            && self
-                .world
-                .outline(id)
-                .is_some_and(|server| server.leader == Some(leader))
+        self.obstacle(leader, id).is_none() && self.world.is_led_by(id, leader)
     }
 
     /// Whether this leader takes writes, and a majority confirms them promptly.
