@@ -334,3 +334,21 @@ fn a_recap_tells_faults_in_the_words_of_a_figure() {
         assert_eq!(player.recap().unwrap(), recap);
     }
 }
+
+#[test]
+fn facts_of_a_system_share_a_row_only_if_they_are_equal() {
+    let mut player = Player::open("protocol paxos-one\nservers 3").unwrap();
+    run(
+        &mut player,
+        "request S1 propose-red; wait 14ms; request S2 propose-blue; until S1 proposing; wait 2ms; \
+         request S1 propose-red; wait 14ms",
+    );
+    // S2 has promised ballot 3.S1, and the others 2.S2.
+    let rows = player.story(quorumscope_core::explain::Weight::Step, 100);
+    let texts = rows.iter().map(|row| row.line.text.as_str());
+    let refusals: Vec<_> = texts.filter(|text| text.contains(" refuse")).collect();
+    assert_eq!(
+        refusals,
+        ["S2 refuses ballot 1.S1", "S1 and S3 refuse ballot 1.S1"]
+    );
+}

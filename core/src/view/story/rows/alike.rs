@@ -42,8 +42,6 @@ pub(crate) enum Likeness<'a> {
     /// Zab's servers look for a leader in this round.
     Look(u64),
     Follow(ServerId, ServerState),
-    /// A system's facts are opaque, and its contract says that those with the same `Explain::what` are alike.
-    System(String),
     /// A slow link causes one timeout after the other.
     SlowLink(Endpoint, ServerId),
     /// One leader commits one entry after the other.
@@ -234,9 +232,7 @@ pub(crate) const fn is_expiry(record: &Record) -> bool {
 }
 
 fn likeness(record: &Record) -> Option<Likeness<'_>> {
-    use Likeness::{
-        Campaign, Commit, Cut, Entries, Follow, Look, Same, SlowLink, Sync, System, Vote,
-    };
+    use Likeness::{Campaign, Commit, Cut, Entries, Follow, Look, Same, SlowLink, Sync, Vote};
     let entries = |term| {
         let gist = record.fact.gist();
         Some(Entries(gist.kind, gist.positions?, term))
@@ -283,7 +279,7 @@ fn likeness(record: &Record) -> Option<Likeness<'_>> {
         Fact::System(fact) => match (fact, record.who) {
             // A client that does the same again has something new to tell.
             (contract::Fact::Service(_), Some(Endpoint::Client(_))) => return None,
-            _ => System(fact.explain().what()),
+            _ => Same(&record.fact),
         },
         _ => return None,
     })
