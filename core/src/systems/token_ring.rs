@@ -80,7 +80,7 @@ rules! {
     /// Without it, a token that the network delivers twice becomes two tokens.
     newest_token NEWEST_TOKEN
         "a server takes a token only if it was passed on more often than the last one that the server had",
-        "docs/your-own-system.md";
+        "docs/development/your-own-system.md";
 }
 
 /// Something that happened in a server.
@@ -175,7 +175,7 @@ impl Program for Server {
             title: "One token",
             rule: Rule {
                 text: "at most one server has the token",
-                source: "docs/your-own-system.md",
+                source: "docs/development/your-own-system.md",
             },
         },
         check: one_token,

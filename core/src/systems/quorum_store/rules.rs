@@ -18,7 +18,7 @@ rules! {
     /// Without it, two copies with equal times differ for ever.
     break_ties_by_writer BREAK_TIES_BY_WRITER
         "if the last writer wins and two times are equal, the writers' names decide",
-        "docs/quorum-store.md";
+        "docs/systems/quorum-store.md";
     /// Without it, a key that no client reads stays old.
     compare_in_background COMPARE_IN_BACKGROUND
         "the replicas of a key send each other their copies at regular intervals",

@@ -26,5 +26,5 @@ rules! {
     /// Without it, a very late copy of a call runs again.
     refuse_forgotten_calls REFUSE_FORGOTTEN_CALLS
         "a server refuses an unknown caller's call unless it is newer than every call that the server has forgotten",
-        "docs/rpc.md";
+        "docs/systems/rpc.md";
 }
