@@ -2,11 +2,13 @@
 
 use quorumscope_core::history::{Chronicler, Follower, Player};
 use quorumscope_core::ids::{ClientId, ServerId};
+use quorumscope_core::script::Protocol;
 use quorumscope_core::search::Dice;
 use quorumscope_core::sim::World;
 use quorumscope_core::view::trail::{Arrow, Trail, Way};
 use quorumscope_core::view::{
-    Effect, OperationView, Scope, Subject, View, coordination_of, coordination_on, is_behind,
+    CoordinationView, Effect, KnowledgeKind, OperationView, Scope, Subject, View, coordination_of,
+    coordination_on, is_behind,
 };
 
 use crate::play::{play, run};
@@ -266,8 +268,7 @@ fn no_tree_is_behind_during_a_write_or_after_all_disks_are_wiped() {
     }
 }
 
-/// Each copy with its value and the arrows that touch it, after `lines`.
-fn copies_after(before: &str, lines: &str) -> String {
+fn trail_after(before: &str, lines: &str) -> (CoordinationView, Trail) {
     let (mut player, _) = play(before);
     let (start, mut chronicler) = (player.world().clone(), Chronicler::default());
     run(&mut player, lines);
@@ -278,6 +279,12 @@ fn copies_after(before: &str, lines: &str) -> String {
     );
     let mut trail = Trail::of(&mut view, &cluster, Some(past), &mut |_| Effect::Open);
     trail.add_copies(&mut view, (world, &cluster), past);
+    (view, trail)
+}
+
+/// Each copy with its value and the arrows that touch it, after `lines`.
+fn copies_after(before: &str, lines: &str) -> String {
+    let (view, trail) = trail_after(before, lines);
     let nodes = view.nodes.iter().zip(&trail.nodes).enumerate();
     let copies = nodes.filter_map(|(place, (node, changes))| {
         let copy = changes.copy?;
@@ -339,6 +346,67 @@ fn a_copy_holds_what_its_server_has_or_had_for_the_read() {
             assert_eq!(copies, expected, "{protocol}: {lines}");
         }
     }
+}
+
+#[test]
+fn a_stale_read_of_a_znode_that_was_deleted_earlier_has_its_copy() {
+    for protocol in ["zab", "raft"] {
+        let before = price(protocol)
+            + "; link S3 -> S1 latency 50ms; client A delete /price; until client A idle";
+        let read = "client B get /price; until client B idle";
+        assert_eq!(copies_after(&before, read), "S1 Behind 10 [get]");
+        assert_eq!(copies_after(&before, &format!("wait 300ms; {read}")), "");
+    }
+}
+
+#[test]
+fn a_value_stays_stale_on_its_card_while_a_sync_is_under_way() {
+    let before =
+        price("zab") + "; link S3 -> S1 latency 50ms; client A set /price 20; until client A idle";
+    let (view, _) = trail_after(&before, "client B sync /price; wait 1ms");
+    assert_eq!(view.clients[1].knowledge[0].kind, KnowledgeKind::Stale);
+}
+
+#[test]
+fn a_stale_read_of_the_root_does_not_call_it_deleted() {
+    let before =
+        price("zab") + "; link S3 -> S1 latency 50ms; client A set / hi; until client A idle";
+    let (_, trail) = trail_after(&before, "client B get /; until client B idle");
+    assert!(trail.nodes.iter().all(|changes| !changes.is_deleted));
+}
+
+#[test]
+fn a_lesson_says_who_was_woken_only_if_nobody_else_has_an_event() {
+    let lock = price("zab")
+        + "; client A recipe lock /l; wait 300ms; client B recipe lock /l; client C open timeout 2s; wait 300ms";
+    for (watch, expected) in [
+        ("", Some("The deletion of A's znode has woken only B.")),
+        ("; client C children /l watch; wait 100ms", None),
+    ] {
+        let (view, trail) = trail_after(&(lock.clone() + watch), "client A release /l; wait 200ms");
+        let lesson = trail.lesson(&view, Protocol::Zab);
+        assert_eq!(lesson.first().map(ToString::to_string).as_deref(), expected);
+    }
+}
+
+#[test]
+fn only_the_proposal_that_a_client_has_learned_is_marked_as_the_decision() {
+    let marked = |player: &Player| {
+        let nodes = coordination_of(player.world()).nodes.into_iter();
+        let marked = nodes.filter(|node| !node.statements.is_empty());
+        marked.map(|node| node.path).collect::<Vec<_>>()
+    };
+    let first = "/d/A1x1-value-0000000001";
+    let (mut player, _) = play(&format!(
+        "{}; client A create /d; client A create /d/note- red sequential; wait 100ms; client A recipe consensus /d red; until znode {first}",
+        price("zab")
+    ));
+    assert_eq!(marked(&player), [""; 0]);
+    run(
+        &mut player,
+        "wait 200ms; client B recipe consensus /d red; wait 300ms",
+    );
+    assert_eq!(marked(&player), [first]);
 }
 
 #[test]

@@ -189,7 +189,7 @@ fn relies_on(client: &Client, path: &str) -> bool {
 pub(super) fn is_changing(client: &Client, path: &str) -> bool {
     let pending = client.operations().filter(|it| it.answer.is_none());
     let mut requests = pending.filter_map(|it| it.request.as_ref());
-    requests.any(|it| it.is_replicated() && it.path().is_some_and(|it| **it == *path))
+    requests.any(|it| it.is_write() && it.path().is_some_and(|it| **it == *path))
 }
 
 pub(super) fn is_below(low: &str, high: &str) -> bool {

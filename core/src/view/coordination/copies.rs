@@ -1,5 +1,6 @@
 //! The servers' copies that explain a read. A copy stands in the view's nodes, right behind the committed node.
 
+use super::lesson::Lesson;
 use super::trail::{Changes, Trail, Way, place_of};
 use super::{CallEnd, CallView, CardView, CoordinationView, NodeView, committed, nodes};
 use crate::ids::{ClientId, Endpoint, ServerId};
@@ -74,13 +75,19 @@ impl Trail {
                     continue;
                 };
                 let node = &view.nodes[original];
-                let Some((copy, changes)) = act
-                    .stale_copy(view, card, read, node)
-                    .or_else(|| act.present_copy(card, node))
-                else {
+                let stale = act.stale_copy(view, card, read, node);
+                let is_stale = stale.is_some();
+                let Some((copy, changes)) = stale.or_else(|| act.present_copy(card, node)) else {
                     continue;
                 };
                 let server = changes.copy.map(|copy| copy.server);
+                match changes.copy {
+                    Some(copy) if is_stale => self.cause = Some(Lesson::Stale(card.id, copy)),
+                    Some(copy) if copy.lag == Lag::Synced => {
+                        (self.cause).get_or_insert(Lesson::Synced(card.id, copy.server));
+                    }
+                    _ => {}
+                }
                 let place = self.place_copy(&mut view.nodes, original, copy, changes);
                 if place.is_none() || act.answerer(card, read) != server {
                     continue;
@@ -112,8 +119,7 @@ impl Trail {
         }
         nodes.insert(original + 1, copy);
         self.nodes.insert(original + 1, changes);
-        let places = self.arrows.iter_mut().flat_map(|arrow| &mut arrow.node);
-        places.for_each(|place| *place += usize::from(*place > original));
+        self.shift_arrows(original + 1);
         Some(original + 1)
     }
 }
@@ -165,14 +171,7 @@ impl Act<'_> {
         node: &NodeView,
     ) -> Option<(NodeView, Changes)> {
         let (found, (answered, _)) = read.result.as_ref().zip(read.end)?;
-        let mut calls = view.clients.iter().flat_map(|card| &card.calls);
-        let is_stale = calls.any(|write| {
-            write.is_write
-                && write.path == read.path
-                && matches!(write.end, Some((time, CallEnd::Done)) if time <= read.invoked)
-                && !read.has_seen(write)
-        });
-        if !is_stale || answered <= self.start.now() || is_alike(found, node) {
+        if !is_stale(view, read) || answered <= self.start.now() || is_alike(found, node) {
             return None;
         }
         let server = self.answerer(card, read)?;
@@ -209,6 +208,17 @@ impl Act<'_> {
         (changes.struck).extend(former.map(|old| (old, earlier.hue, "before")));
         Some((copy, changes))
     }
+}
+
+/// Whether a read has missed a write that was answered before the read began.
+pub(super) fn is_stale(view: &CoordinationView, read: &CallView) -> bool {
+    let mut calls = view.clients.iter().flat_map(|card| &card.calls);
+    calls.any(|write| {
+        write.is_write
+            && write.path == read.path
+            && matches!(write.end, Some((time, CallEnd::Done)) if time <= read.invoked)
+            && !read.has_seen(write)
+    })
 }
 
 /// A znode as a running server has it.

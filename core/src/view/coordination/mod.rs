@@ -7,6 +7,7 @@ mod cards;
 mod copies;
 pub(crate) mod knowledge;
 mod learned;
+mod lesson;
 mod nodes;
 mod order;
 mod recipes;
@@ -18,6 +19,7 @@ mod selection;
 mod tests;
 #[doc(hidden)]
 pub mod trail;
+mod waits;
 
 use serde::Serialize;
 

@@ -4,8 +4,9 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{CardView, NodeView, Selection};
-use crate::client::recipes::Running;
+use crate::client::recipes::{Kind, Running};
 use crate::ids::{ClientId, SessionId};
+use crate::scene::Tone;
 use crate::sim::World;
 use crate::sorting::SharedSort;
 use crate::view::form::hue_of;
@@ -123,10 +124,19 @@ fn node(
             it.had_it() && it.own().is_some_and(|name| *it.child(&name) == *path)
         })
     });
-    let orphaned = (session.is_some() && owner.is_none()).then(|| super::StatementView {
-        topic: "owner",
-        text: "ephemeral, of a session that no client has".to_owned(),
-        tone: crate::scene::Tone::Warning,
+    let remark = if session.is_some() && owner.is_none() {
+        Some((
+            "owner",
+            "ephemeral, of a session that no client has",
+            Tone::Warning,
+        ))
+    } else {
+        is_decision(world, tree, path).then_some(("consensus", "the decision", Tone::Good))
+    };
+    let remark = remark.map(|(topic, text, tone)| super::StatementView {
+        topic,
+        text: text.to_owned(),
+        tone,
         timer: None,
         is_minor: false,
         hue: 0,
@@ -142,8 +152,28 @@ fn node(
         owner,
         position,
         grant: holder.map(|it| it.call().kind.held()),
-        statements: Vec::from_iter(orphaned),
+        statements: Vec::from_iter(remark),
     }
+}
+
+/// Whether a znode is the proposal with the lowest number, and a client has learned its value as the decision.
+fn is_decision(world: &World, tree: &DataTree, path: &str) -> bool {
+    let (parent, data) = (path::parent(path), tree.get(path).and_then(Znode::data));
+    let mut recipes = world
+        .clients()
+        .flat_map(|(_, node)| node.process().recipes());
+    let is_learned = recipes.any(|recipe| {
+        recipe.call().kind == Kind::Consensus
+            && Some(&*recipe.call().path) == parent
+            && (recipe.found().last())
+                .is_some_and(|found| data.map(Data::bytes) == Some(found.as_bytes()))
+    });
+    let first = || {
+        let names = tree.get(parent?)?.children();
+        let proposals = names.filter(|name| name.contains("-value-"));
+        proposals.filter_map(|name| sequence_number(name)).min()
+    };
+    is_learned && first().is_some_and(|number| sequence_number(path) == Some(number))
 }
 
 pub(super) fn hue(znode: &Znode) -> u8 {

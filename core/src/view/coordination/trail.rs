@@ -1,23 +1,26 @@
 //! What has changed since the reader met the run: deleted nodes, replaced values, requests, events and waits.
 
+use super::copies::is_stale;
 pub use super::copies::{Lag, ServerCopy};
+use super::lesson::Lesson;
 use super::order;
+pub use super::waits::Wait;
+use super::waits::{absence, lock_delay, slow_call};
 use crate::ids::{ClientId, ServerId};
 use crate::scene::Tone;
 use crate::sim::World;
 use crate::sorting::SharedSort;
-use crate::time::{Duration, Time};
-use crate::view::form::{Entry, Happening, silence_of};
+use crate::time::Time;
+use crate::view::form::{Entry, Happening};
 use crate::view::{
     CallEnd, CallView, CardView, ClientStatus, CoordinationView, Effect, KnowledgeView, NodeView,
     RequestId, Scope, View, coordination_of,
 };
 use crate::zookeeper::ErrorCode;
+use crate::zookeeper::path::is_reserved;
 
 /// The most deleted nodes that stay in the tree.
 const MAX_DELETED: usize = 3;
-/// A shorter wait or silence is not shown.
-const NOTABLE: Duration = Duration::from_millis(150);
 /// More arrows than these are not numbered.
 const ORDINALS: [&str; 6] = ["1.", "2.", "3.", "4.", "5.", "6."];
 /// The digits that a sequential znode adds to its name.
@@ -84,16 +87,6 @@ pub struct Changes {
     pub copy: Option<ServerCopy>,
 }
 
-/// A stretch of time on a card.
-#[derive(Clone)]
-pub struct Wait {
-    pub client: ClientId,
-    pub heading: &'static str,
-    pub length: Duration,
-    /// The words behind the length.
-    pub words: String,
-}
-
 #[derive(Clone, Default)]
 pub struct Trail {
     /// One for each node of the view.
@@ -112,6 +105,10 @@ pub struct Trail {
     pub forgotten: Vec<(ClientId, KnowledgeView)>,
     /// Whether numbers could contradict the order in which the service has taken two calls.
     has_race: bool,
+    /// Whether an event has no arrow, because its node is not in the view.
+    pub(super) has_hidden_event: bool,
+    /// What a server's copy or a lock-delay explains. The arrows do not show that.
+    pub(super) cause: Option<Lesson>,
 }
 
 impl Trail {
@@ -160,6 +157,9 @@ impl Trail {
         {
             trail.compare(view, &before.nodes);
         }
+        if view.omitted_nodes == 0 && view.behind.is_none() {
+            trail.add_found(view, start.now());
+        }
         trail.add_invalidations(view, entries, start.now());
         for card in &view.clients {
             trail.add_events(view, &before.nodes, card, start.now(), cluster.time);
@@ -205,7 +205,10 @@ impl Trail {
             if let Some(old) = before.clients.iter().find(|old| old.id == card.id) {
                 trail.compare_cards(old, card);
                 let delay = lock_delay((before, start.now()), (old, card), entries);
-                trail.waits.extend(delay);
+                if let Some(delay) = delay {
+                    trail.cause = Some(Lesson::LockDelay(card.id, delay.length));
+                    trail.waits.push(delay);
+                }
             }
         }
         (trail.arrows).shared_sort_by_key(Arrow::rank);
@@ -273,6 +276,41 @@ impl Trail {
                 _ => {}
             }
         }
+    }
+
+    /// Puts a node back into the view that a stale read has found after its deletion, so that the read has an arrow.
+    fn add_found(&mut self, view: &mut CoordinationView, start: Time) {
+        let calls = || view.clients.iter().flat_map(|card| &card.calls);
+        let Some(read) = calls().rfind(|read| {
+            read.invoked >= start
+                && read.result.as_ref().is_some_and(|found| found.exists)
+                && place_of(view, &read.path).is_none()
+                // The view never lists these znodes, and nobody can delete them.
+                && !(read.path == "/" || is_reserved(&read.path))
+                && is_stale(view, read)
+        }) else {
+            return;
+        };
+        let place = match read.path.rsplit_once('/') {
+            Some(("", _)) => Some(0),
+            Some((parent, _)) => place_of(view, parent).map(|place| place + 1),
+            None => None,
+        };
+        if let Some(place) = place {
+            let changes = Changes {
+                is_deleted: true,
+                ..Changes::default()
+            };
+            (view.nodes).insert(place, NodeView::absent(read.path.clone()));
+            self.nodes.insert(place, changes);
+            self.shift_arrows(place);
+        }
+    }
+
+    /// Keeps the arrows at their nodes after a node was inserted at `inserted`.
+    pub(super) fn shift_arrows(&mut self, inserted: usize) {
+        let places = self.arrows.iter_mut().flat_map(|arrow| &mut arrow.node);
+        places.for_each(|place| *place += usize::from(*place >= inserted));
     }
 
     fn compare_cards(&mut self, old: &CardView, card: &CardView) {
@@ -401,6 +439,8 @@ impl Trail {
         for event in card.inbox.iter().filter(|event| event.time >= start) {
             if let Some(node) = place_of(view, &event.path) {
                 self.add(card.id, Some(node), Way::Event, "event", Some(event.time));
+            } else {
+                self.has_hidden_event = true;
             }
         }
         if let Some(node) = card.missed.as_ref().and_then(|path| place_of(view, path)) {
@@ -597,33 +637,6 @@ fn is_in_doubt(card: &CardView) -> bool {
     lines.any(|line| line.timer.is_some() && line.tone == Tone::Warning)
 }
 
-/// The lock-delay that a client has sat out, if it has got its lock from a holder that was silent since the start.
-/// Such a holder can only have lost the lock by the expiry of its session.
-fn lock_delay(
-    (before, start): (&CoordinationView, Time),
-    (old, card): (&CardView, &CardView),
-    entries: &[Entry],
-) -> Option<Wait> {
-    let waits = before.clients.iter().filter_map(|holder| {
-        let (path, length) = holder.lock_delay.as_ref()?;
-        let (silent, _) = silence_of(holder.id, entries)?;
-        let has = |card: &CardView, verb| {
-            (card.ties.iter()).any(|tie| tie.path == *path && tie.verb == verb)
-        };
-        let has_expired = entries
-            .iter()
-            .all(|entry| !entry.wakes(holder.id) || entry.time < silent);
-        (silent <= start && has_expired && has(old, "wants") && has(card, "holds")).then(|| Wait {
-            client: card.id,
-            heading: "waited",
-            length: *length,
-            words: "for the lock-delay".to_owned(),
-        })
-    });
-    // Each holder of a shared lock has a delay of its own.
-    waits.max_by_key(|wait| wait.length)
-}
-
 pub(super) fn place_of(view: &CoordinationView, path: &str) -> Option<usize> {
     view.nodes.iter().position(|node| node.path == path)
 }
@@ -648,42 +661,4 @@ fn is_shown(view: &CoordinationView, call: &CallView, start: Time) -> bool {
             && call.value.is_some()
             && existing(&view.nodes, &call.path).is_some_and(|node| node.value == call.value)
             && others.any(has_lost)
-}
-
-/// The client's latest request, if it has been slow.
-fn slow_call(card: &CardView, now: Time, start: Time) -> Option<Wait> {
-    let call = card
-        .calls
-        .last()
-        .filter(|_| card.status() != ClientStatus::Killed)?;
-    let end = call.end.map_or(now, |(time, _)| time);
-    let length = end.since(call.invoked);
-    (end > start && length >= NOTABLE).then(|| Wait {
-        client: card.id,
-        heading: "waited",
-        length,
-        words: format!("for its {}", call.verb),
-    })
-}
-
-/// How long the session of a dead client has outlived it, or how long a client was paused.
-fn absence(card: &CardView, entries: &[Entry], now: Time, start: Time) -> Option<Wait> {
-    let is_dead = card.status() == ClientStatus::Killed;
-    let (from, until) = silence_of(card.id, entries)?;
-    let is_over = until.is_some();
-    let until = until
-        .or((is_dead || card.status() == ClientStatus::Paused).then_some(now))
-        .filter(|until| *until >= start && until.since(from) >= NOTABLE)?;
-    let words = match (is_dead, is_over) {
-        (true, true) => "before its session ended",
-        (false, true) => "until it woke up",
-        (true, false) => "ago",
-        (false, false) => "so far",
-    };
-    Some(Wait {
-        client: card.id,
-        heading: if is_dead { "died" } else { "paused" },
-        length: until.since(from),
-        words: words.to_owned(),
-    })
 }
