@@ -16,7 +16,8 @@ use crate::panels::data::{self, clients::ClientsView};
 use crate::panels::menu::ContextMenu;
 use crate::panels::notice::NoticeBar;
 use crate::panels::{present, state_line};
-use crate::pictures::ring::{Stage, Ticker, explained};
+use crate::pictures::diagram::Stretch;
+use crate::pictures::ring::{Stage, Ticker, explained, phases};
 use crate::state::lecture::Lecture;
 use crate::state::model::Model;
 use crate::state::pane::{CLIENTS, Pane};
@@ -86,7 +87,7 @@ pub(super) fn page(screen: &Screen, model: &Model, lecture: &Lecture) -> Html {
                         playing={model.playback.playing} on={screen.on_intent[0].clone()} />
                 </ContextProvider<Fixed<Ticker>>>
             </section>
-            { picture(screen, model) }
+            { picture(screen, model, lecture) }
             { present::bar(lecture, model, screen.presenting.is_exporting(), other_view, on) }
             <div class="overlays">
                 <NoticeBar notices={model.notices().to_vec()} failures={shown.failures.clone()} on={on.clone()} />
@@ -113,9 +114,16 @@ fn ring_view(screen: &Screen) -> Rc<View> {
 }
 
 /// What stands beside the ring.
-fn picture(screen: &Screen, model: &Model) -> Html {
+fn picture(screen: &Screen, model: &Model, lecture: &Lecture) -> Html {
     let Some(scene) = screen.snapshot.clients_scene.clone() else {
-        return html! { <div class="beside-ring">{ lower(screen) }{ pictures::board(screen) }</div> };
+        let stretch = lecture.stretch(model).map(|(from, to)| Stretch(from, to));
+        return html! {
+            <div class="beside-ring">
+                { for phases(&screen.view).map(|phases| html! { <p class="phase-strip">{ "cluster:" }{ phases }</p> }) }
+                <ContextProvider<Option<Stretch>> context={stretch}>{ lower(screen) }</ContextProvider<Option<Stretch>>>
+                { pictures::board(screen) }
+            </div>
+        };
     };
     let data = data::Props {
         shown: screen.snapshot.clone(),

@@ -32,6 +32,8 @@ pub(crate) struct Example {
     pub(crate) shows_clients: bool,
     /// How many times slower than real time it plays, if the automatic speed would make the reader wait too long.
     pub(crate) slowdown: Option<u16>,
+    /// What holds while the first act's outcome is held back. A lecture stops in the middle of that wait.
+    pub(crate) wait: Option<&'static str>,
     /// The commands that set the scene, which then lasts until the reader acts.
     scene: &'static [&'static str],
     acts: &'static [Act],
@@ -100,7 +102,7 @@ fn does_the_same(given: &Command, wanted: &Command) -> bool {
     given == wanted || started(given).is_some_and(|client| started(wanted) == Some(client))
 }
 
-fn holds(condition: &str, player: &Player) -> bool {
+pub(crate) fn holds(condition: &str, player: &Player) -> bool {
     matches!(step(&format!("expect {condition}"), player), Some(Step::Expect(condition)) if player.holds(&condition))
 }
 
@@ -122,7 +124,9 @@ impl Example {
     /// Sets the scene in a run that has not begun, as one act. The error says what the run's settings have prevented.
     pub(crate) fn set_scene(&self, player: &mut Player) -> Result<(), String> {
         let servers = player.world().servers();
-        if servers < 3 && self.scene.iter().any(|line| line.contains(FOLLOWER)) {
+        let needs_three = self.scene.iter().any(|line| line.contains(FOLLOWER))
+            || self.acts.iter().any(|act| act.needs.contains("S3"));
+        if servers < 3 && needs_three {
             return Err("This example needs at least 3 servers.".to_owned());
         }
         let run =

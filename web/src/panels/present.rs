@@ -1,6 +1,5 @@
 //! The controls of Present and of its slides.
 
-use quorumscope_core::view::sentence;
 use yew::prelude::*;
 
 use crate::state::action::Action;
@@ -55,6 +54,7 @@ pub(crate) fn bar(
         _ if lecture.is_playing(model) => Some("Skip to the outcome".to_owned()),
         Some(step) => Some(match &step.action {
             Some(action) => format!("Next: {action}"),
+            None if step.takes_time() => "Next: let time pass".to_owned(),
             None => "Go on".to_owned(),
         }),
         None => None,
@@ -69,7 +69,9 @@ pub(crate) fn bar(
         };
         button("view", label, Action::ShowClients(is_clients), on)
     });
-    let action = (steps.get(lecture.place)).and_then(|step| step.action.as_deref());
+    // The commands before the first step only set the scene.
+    let step = (steps.get(lecture.place)).filter(|_| is_followed && lecture.place > 0);
+    let done = step.and_then(|step| Some(format!("Done: {}", step.action.as_ref()?)));
     html! {
         <div class="present-bar">
             <h1>{ &lecture.title }</h1>
@@ -78,7 +80,7 @@ pub(crate) fn bar(
             }
             <span class="grow"></span>
             if is_slide {
-                <p>{ action.filter(|_| is_followed).map(sentence) }</p>
+                <p>{ done }</p>
             } else {
                 if !is_followed {
                     { button("play", if model.playback.playing { "Pause" } else { "Play" }, Action::Toggle, on) }

@@ -14,6 +14,11 @@ const OUTCOMES: &[(&str, &[&str], &[u64])] = &[
         &[0, 1],
     ),
     (
+        "A session moves to another server",
+        &["client A connected and not client A at S1 and znode /alive"],
+        &[0],
+    ),
+    (
         "A watch fires once",
         &[
             "client B notified /config changed",
@@ -190,7 +195,8 @@ fn assert_outcome(name: &str, model: &mut Model, pause_ms: u64) {
         let told: Vec<_> = view.clients.iter().map(|client| client.told).collect();
         assert_eq!(told, *events);
         assert!(holds(outcomes.last().unwrap(), model.player()));
-        assert_eq!(leader_of(model.player().world()), leader);
+        let has_crashed = leader.is_some_and(|id| !view.servers[id.position()].up);
+        assert!(has_crashed || leader_of(model.player().world()) == leader);
     }
 }
 
@@ -271,11 +277,17 @@ fn a_candidate_that_was_restarted_by_hand_can_stand_again() {
 }
 
 #[test]
-fn a_stale_read_needs_a_follower_outside_the_majority() {
-    let example = named("A stale read, and sync").unwrap();
-    let refusal = example.set_scene(&mut Player::open("servers 2").unwrap());
-    assert_eq!(
-        refusal.unwrap_err(),
-        "This example needs at least 3 servers."
-    );
+fn a_stale_read_and_a_crash_need_a_server_outside_the_majority() {
+    for name in [
+        "A stale read, and sync",
+        "A session moves to another server",
+    ] {
+        let refusal = named(name)
+            .unwrap()
+            .set_scene(&mut Player::open("servers 2").unwrap());
+        assert_eq!(
+            refusal.unwrap_err(),
+            "This example needs at least 3 servers."
+        );
+    }
 }

@@ -41,11 +41,12 @@ impl Kind<'_> {
     /// Where the lines of a card are crowded, those of a higher rank lose their labels first.
     const fn rank(self) -> u8 {
         match self {
+            Self::Owns => 2,
             Self::Arrow(Arrow {
                 way: Way::Owned, ..
             })
-            | Self::Owns => 2,
-            Self::Watch(WatchStatus::Held(_)) | Self::Tie(_) => 1,
+            | Self::Watch(WatchStatus::Held(_))
+            | Self::Tie(_) => 1,
             _ => 0,
         }
     }
@@ -128,18 +129,20 @@ pub(super) fn connectors<'a>(
             );
         }
     }
-    // After an event and a refused attempt, the card says that the client watches again.
+    // After an event and a refused attempt, the card says that the client watches again. From afar, a new watch
+    // and the line to an owner only hide the action, and a node has its owner's colour anyway.
     let has_arrow = |node, way| {
         arrows.iter().any(|line| {
             line.node == node && matches!(line.kind, Kind::Arrow(arrow) if arrow.way == way)
         })
     };
-    lines.retain(|line| {
-        !(matches!(line.kind, Kind::Watch(WatchStatus::Held(_)))
-            && (!is_staged || *is_presented)
-            && client.failure.is_some()
-            && has_arrow(line.node, Way::Event)
-            && has_arrow(line.node, Way::Refused))
+    lines.retain(|line| match line.kind {
+        Kind::Watch(WatchStatus::Held(_)) if has_arrow(line.node, Way::Event) => {
+            let has_lost = client.failure.is_some() && has_arrow(line.node, Way::Refused);
+            !(*is_presented || !is_staged && has_lost)
+        }
+        Kind::Owns => !is_presented || trail.arrows.is_empty(),
+        _ => true,
     });
     lines.splice(..0, arrows);
     lines.shared_sort_by_key(|line| (line.node, matches!(line.kind, Kind::Watch(_))));

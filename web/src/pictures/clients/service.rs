@@ -1,6 +1,7 @@
 //! The service as one box: its servers on top, and the tree below them.
 
 use quorumscope_core::ids::{ClientId, Endpoint};
+use quorumscope_core::scene::Tone;
 use quorumscope_core::view::trail::{Changes, Lag, ServerCopy};
 use quorumscope_core::view::{NodeView, ServerView, TieView, abbreviate};
 use yew::prelude::*;
@@ -16,7 +17,7 @@ use crate::menus::offers;
 use crate::pictures::ring::{CROWN, client_class, term_class};
 use crate::svg::lettering::{elide, width};
 use crate::svg::number::num;
-use crate::svg::pen::{label, path, rect, title, translate};
+use crate::svg::pen::{label, path, rect, shape_button, title, translate};
 
 /// The digits at the end of a sequential name.
 const DIGITS: usize = 10;
@@ -437,6 +438,9 @@ fn node(props: &Props, layout: &Layout, place: usize, is_latest: bool) -> Html {
         (node.grant.is_some() || holder.is_some()).then_some("co-holder"),
         layout.is_narrow.then_some("co-narrow"),
         is_latest.then_some("co-latest"),
+        (node.statements.iter().any(|line| line.tone == Tone::Good)
+            && offers::has_znodes(&scene.cluster))
+        .then_some("co-decided"),
         is_fold.then_some("co-fold"),
         (!node.exists).then_some("co-absent"),
         changes.is_deleted.then_some("co-deleted"),
@@ -449,11 +453,13 @@ fn node(props: &Props, layout: &Layout, place: usize, is_latest: bool) -> Html {
         path: node.path.clone(),
         server: None,
     };
-    // A click on a fold selects its first node, which unfolds it. Without controls, nothing can be selected.
+    // A click on a fold selects its first node, which unfolds it.
     html! {
         <g transform={scaled(frame.x, frame.y, scale)}>
-            if changes.copy.is_some() || is_fold && scene.is_presented {
+            if changes.copy.is_some() {
                 <g {class} role="img">{ content }</g>
+            } else if is_fold {
+                { shape_button(&props.lit, &props.on, target, Some(false), class, content) }
             } else {
                 { button(props, target, class, content) }
             }

@@ -276,15 +276,19 @@ fn cards(scene: &Scene, column: Frame, chosen: Option<ClientId>) -> Vec<Card> {
 
 /// A card whose rows are as large as its room allows. What the client knows comes first, and the terminal keeps the rest.
 fn card(scene: &Scene, client: &CardView, frame: Frame, has_terminal: bool) -> Card {
-    /// The room in which the rows have their usual size: four lines under a header, or three above a terminal.
-    const USUAL: [(f64, f64); 2] = [(200.0, 108.0), (260.0, 150.0)];
+    /// The room in which the rows have their usual size: two lines under a header, or three above a terminal.
+    const USUAL: [(f64, f64); 2] = [(170.0, 76.0), (260.0, 150.0)];
     let (width, height) = USUAL[usize::from(!scene.is_presented)];
     let mut scale = (frame.width / width)
         .min(frame.height / height)
         .clamp(1.0, 1.4);
     let bottom = frame.height - if has_terminal { PROMPT } else { 1.0 };
     loop {
-        let header_scale = if scene.is_presented { scale } else { 1.0 };
+        let header_scale = if scene.is_presented {
+            scale.min(frame.height / 125.0).max(1.0)
+        } else {
+            1.0
+        };
         let rows_top = HEADER * header_scale;
         let leaving = |lines: f64| {
             let transcript = if has_terminal {

@@ -75,6 +75,12 @@ impl Axis {
         Self { pieces }
     }
 
+    pub(crate) fn magnify(&mut self, factor: f64) {
+        for piece in &mut self.pieces {
+            (piece.left, piece.pace) = (piece.left * factor, piece.pace * factor);
+        }
+    }
+
     /// The shortest round time that is at least `pixels` wide where nothing is folded.
     pub(crate) fn step(&self, pixels: f64) -> Duration {
         let steps =

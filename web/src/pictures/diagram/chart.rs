@@ -8,7 +8,7 @@ use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{Arrow, Diagram, Family, Fate, Lane, LeaseBar, Wedge};
 
 use super::axis::Axis;
-use super::leases;
+use super::{Stretch, leases};
 use crate::svg::geometry::Size;
 
 /// What the names of the lanes take of the width.
@@ -27,6 +27,8 @@ const WITH_LEASES: (f64, f64) = (22.0, 90.0);
 const LEASES_IN_SIGHT: f64 = 4.5;
 /// How long a message may have been on its way when it comes into sight.
 const LONGEST: Duration = Duration::from_millis(250);
+/// A shorter step is shown with the time before it, so that its messages keep their slant.
+const SHORTEST_STRETCH: Duration = Duration::from_millis(40);
 /// How near a pointer must be to a line.
 const REACH: f64 = 7.0;
 
@@ -53,6 +55,8 @@ pub(crate) struct Chart {
     pub(crate) scale: f64,
     /// Whether it is zoomed out to whole leases. Then nothing is folded, and only the messages of sessions are drawn.
     pub(crate) is_overview: bool,
+    /// Present hides what happens after this instant, so no words may reach beyond it.
+    pub(crate) horizon: Time,
     /// How many of the lanes, the first ones, belong to servers.
     servers: usize,
 }
@@ -141,6 +145,7 @@ impl Chart {
             client_pitch,
             scale,
             is_overview: false,
+            horizon: Time::MAX,
             servers,
             diagram,
         }
@@ -157,6 +162,24 @@ impl Chart {
             let pace = self.width / LEASES_IN_SIGHT / lease.as_millis().max(1) as f64;
             (self.axis, self.is_overview) = (Axis::even(self.diagram.from, pace), true);
         }
+    }
+
+    /// Spreads a stretch over the width. Returns false, and changes nothing, if the stretch is too long for that.
+    pub(crate) fn spread(&mut self, Stretch(from, to): Stretch) -> bool {
+        let from = from.min(to - SHORTEST_STRETCH);
+        let to = to.max(from + SHORTEST_STRETCH);
+        let factor = 0.88 * self.width / (self.axis.x(to) - self.axis.x(from));
+        let fits = factor >= 1.0;
+        if fits {
+            self.axis.magnify(factor);
+            self.scroll = (self.axis.x(from) - 0.04 * self.width).max(0.0);
+        }
+        fits
+    }
+
+    /// Where the room for words ends.
+    pub(crate) fn right(&self) -> f64 {
+        (self.scroll + self.width).min(self.axis.x(self.horizon))
     }
 
     /// The top of a lane.

@@ -314,9 +314,10 @@ pub(crate) fn acts(chart: &Chart) -> Html {
 /// Notes below the lanes: what was done and committed, the latest first where there is no room for all.
 pub(crate) fn notes(chart: &Chart) -> Html {
     let (from, to) = chart.window();
-    let is_seen = |at: Time| at >= from && at <= to && at > Time::ZERO;
+    let is_seen = |at: Time| at >= from && at <= to.min(chart.horizon) && at > Time::ZERO;
     let diagram = &chart.diagram;
-    let acts = diagram.acts.iter().filter(|act| is_seen(act.at));
+    // The next step of a lecture may begin with an act at this very instant.
+    let acts = (diagram.acts.iter()).filter(|act| is_seen(act.at) && act.at < chart.horizon);
     let commits = diagram.commits.iter().filter(|commit| is_seen(commit.at));
     let mut notes: Vec<(f64, &'static str, String)> = acts
         .map(|act| (chart.axis.x(act.at), "done", act.what.clone()))
@@ -329,11 +330,11 @@ pub(crate) fn notes(chart: &Chart) -> Html {
     let size = NOTE * chart.scale;
     let (_, foot) = chart.edges();
     let y = num(foot + 9.0 * chart.scale).to_string();
-    let mut free = chart.scroll + chart.width;
+    let mut free = chart.right();
     let shown = notes.into_iter().filter_map(|(x, class, text)| {
         let width = lettering::width(&text, size);
         // At the right edge a note ends at its mark's place rather than being cut.
-        let left = x.min(chart.scroll + chart.width - width);
+        let left = x.min(chart.right() - width);
         if left + width > free || left < chart.scroll {
             return None;
         }

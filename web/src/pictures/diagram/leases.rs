@@ -126,7 +126,7 @@ fn drawn(chart: &Chart, bar: &LeaseBar, frame: &Frame, all: &[&LeaseBar]) -> (Ht
     // A name stands where the reader sees the beginning of its room.
     let text = |class: &'static str, left: f64, right: f64, names: &[String]| {
         let left = left.max(chart.scroll) + 4.0;
-        let room = right.min(chart.scroll + chart.width) - left - 4.0;
+        let room = right.min(chart.right()) - left - 4.0;
         let name = names.iter().find(|it| lettering::width(it, size) <= room);
         let name = name.filter(|_| frame.height >= size - 1.0)?;
         Some(

@@ -7,6 +7,7 @@ mod chart;
 mod gestures;
 mod lanes;
 mod leases;
+mod names;
 mod words;
 
 use std::rc::Rc;
@@ -44,6 +45,10 @@ const KEPT: (f64, f64) = (0.06, 0.88);
 /// In an overview it stops here, so that the running leases are seen to their ends.
 const BEFORE_LEASES: f64 = 0.74;
 
+/// The beginning and the end of a lecture's step. The diagram spreads that time over its width, and names the messages.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Stretch(pub(crate) Time, pub(crate) Time);
+
 /// See [`TimeDiagram`].
 #[derive(Properties, PartialEq)]
 pub struct TimeDiagramProps {
@@ -76,6 +81,7 @@ pub fn TimeDiagram(props: &TimeDiagramProps) -> Html {
     let lane = use_state_eq(|| 0_usize);
     let is_zoomed_in = use_state_eq(|| false);
     let redraw = use_force_update();
+    let lecture = use_context::<Option<Stretch>>();
     let width = size.map_or(UNSEEN.width, |size| size.width);
     let height = props
         .pitch
@@ -95,7 +101,11 @@ pub fn TimeDiagram(props: &TimeDiagramProps) -> Html {
         chart.zoom_out();
     }
     let zoom = chart.has_leases().then(|| zoom_button(&is_zoomed_in));
-    chart.scroll = follow(&mut grip.borrow_mut(), &chart, props.now);
+    chart.horizon = lecture.map_or(Time::MAX, |_| props.now);
+    let stretch = (lecture.flatten()).filter(|stretch| crate::FULL && chart.spread(*stretch));
+    if stretch.is_none() {
+        chart.scroll = follow(&mut grip.borrow_mut(), &chart, props.now);
+    }
     let hands = Hands {
         chart: Rc::new(chart),
         now: props.now,
@@ -114,7 +124,7 @@ pub fn TimeDiagram(props: &TimeDiagramProps) -> Html {
         .unwrap_or_default();
     html! {
         <div class="time-room" ref={host.clone()} ~style={css(height)}>
-            { picture(props, &hands, pointing.shown(), hands.past()) }
+            { picture(props, &hands, pointing.shown(), hands.past(), stretch) }
             { save(&host) }
             { zoom.unwrap_or_default() }
             { explained }
@@ -170,6 +180,7 @@ fn picture(
     hands: &Hands,
     pointing: Option<&Pointing>,
     past: Option<&Past>,
+    stretch: Option<Stretch>,
 ) -> Html {
     let chart = &*hands.chart;
     let (width, height) = (num(chart.head + chart.width), num(chart.height));
@@ -209,6 +220,7 @@ fn picture(
                     { lanes::notes(chart) }
                     { beginning(chart) }
                     { now(props, hands) }
+                    { for stretch.map(|Stretch(from, _)| names::names(chart, from)) }
                 </g>
                 if left_out > 0 {
                     <text class="missing" x={num(chart.width - 4.0).to_string()} y={num(chart.height - 8.0).to_string()}>

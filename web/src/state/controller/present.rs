@@ -142,7 +142,7 @@ impl<P: Pictures> Controller<P> {
         model.is_played_ahead = lecture.is_some_and(|lecture| lecture.is_played_ahead(model));
     }
 
-    /// Lets a step's own words head the picture: the first sentence large, and the rest below it.
+    /// Lets a step's own words head the picture, with the first sentence large. Without any, the clients' picture has its lesson.
     pub(super) fn tell_step(&self, model: &Model, taken: &mut Snapshot) {
         let lecture = self.presenting.lecture.as_ref();
         if let Some((text, is_harm)) = lecture.and_then(|lecture| lecture.headline(model)) {
@@ -156,6 +156,12 @@ impl<P: Pictures> Controller<P> {
         } else if let Some(lecture) = lecture.filter(|_| model.is_in_set_up()) {
             let title = vec![Part::Text(lecture.title.clone())];
             (taken.state).insert(0, Sentence::of_system(Urgency::Calm, title));
+        } else if let Some(scene) = &taken.clients_scene
+            && lecture.is_some_and(|lecture| lecture.is_followed(model))
+            && !(taken.leads_with_harm || self.following.is_picked)
+        {
+            let lesson = scene.trail.lesson(&scene.view, self.view.protocol);
+            taken.state.splice(..0, lesson);
         }
     }
 

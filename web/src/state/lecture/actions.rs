@@ -3,7 +3,7 @@
 //! They depend on the run's commands alone, so a link gives the same steps as the run that it was made from.
 
 use quorumscope_core::explain::{Explain, Weight};
-use quorumscope_core::history::{Player, Timed};
+use quorumscope_core::history::{Player, Position, Timed};
 use quorumscope_core::ids::{ClientId, Endpoint};
 use quorumscope_core::script::{ClientAction, Command, EndpointRef};
 use quorumscope_core::sim::Record;
@@ -11,7 +11,7 @@ use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{Scope, Urgency, state_of};
 
 use super::{Step, just_before, position, run_until};
-use crate::menus::examples::Example;
+use crate::menus::examples::{Example, holds};
 
 /// The least time for which the consequences of the last action are followed. A lease or a session takes longer to run out.
 const HORIZON: Duration = Duration::from_millis(900);
@@ -55,9 +55,31 @@ pub(super) fn steps(player: &mut Player, example: Option<&'static Example>) -> V
             at = position(player, at.time() + AFTERMATH, place);
         }
         let action = named.map(|(label, _)| label.to_owned());
-        steps.push(Step::new(from, at, action.or_else(|| label(own))));
+        let mut step = Step::new(from, at, action.or_else(|| label(own)));
+        let is_first_act = named.is_some() && steps.len() == 1;
+        if let Some(middle) = example
+            .filter(|_| is_first_act)
+            .and_then(|example| middle_of_wait(player, example, &step))
+        {
+            steps.push(Step::new(from, middle, step.action.take()));
+            step.from = middle;
+        }
+        steps.push(step);
     }
     steps
+}
+
+/// The middle of the wait that an example is about, if that wait lies within `step`.
+fn middle_of_wait(player: &Player, example: &Example, step: &Step) -> Option<Position> {
+    const SLICE: Duration = Duration::from_millis(20);
+    let (mut copy, mut waiting) = (player.clone(), Vec::new());
+    let condition = example.wait?;
+    copy.go_to(step.from);
+    for _ in 0..step.at.time().since(step.from.time()).as_millis() / SLICE.as_millis() {
+        copy.advance(SLICE);
+        waiting.extend(holds(condition, &copy).then(|| copy.position()));
+    }
+    waiting.get(waiting.len() / 2).copied()
 }
 
 /// How long the consequences of an action are followed. Longer timeouts make them come later.
@@ -220,7 +242,15 @@ fn wish(command: &Command) -> String {
             ClientAction::Recipe(recipe) => format!("let {client} run the recipe {recipe}"),
             _ => format!("let {client} {}", action.to_string().trim_start()),
         },
-        Command::Call { client, call } => format!("let {client} {call}"),
+        Command::Call { client, call } => {
+            let text = format!("let {client} {call}");
+            // In quotation marks, two hyphens may belong to a value.
+            if text.contains(['"', '\'']) {
+                text
+            } else {
+                text.replacen(" --", " with ", 1).replace(" --", " and ")
+            }
+        }
         _ => command.to_string(),
     }
 }

@@ -72,6 +72,10 @@ impl Step {
             is_harm: false,
         }
     }
+
+    pub(crate) fn takes_time(&self) -> bool {
+        self.from.time() < self.at.time()
+    }
 }
 
 #[derive(Clone)]
@@ -165,6 +169,13 @@ impl Lecture {
         (self.place > 0 && self.is_followed(model)).then_some(step.from)
     }
 
+    /// The times at which the shown step begins and ends.
+    pub(crate) fn stretch(&self, model: &Model) -> Option<(Time, Time)> {
+        let step = self.steps.get(self.place)?;
+        let from = self.step_start(model).unwrap_or(step.at);
+        (self.is_followed(model)).then(|| (from.time(), step.at.time()))
+    }
+
     pub(crate) fn is_playing(&self, model: &Model) -> bool {
         self.flight.is_some() && self.is_followed(model)
     }
@@ -192,7 +203,7 @@ impl Lecture {
             return self.show(model, self.place);
         }
         match self.steps.get(self.place + 1) {
-            Some(next) if is_animated && next.from.time() < next.at.time() => {
+            Some(next) if is_animated && next.takes_time() => {
                 self.go_to(model, next.from);
                 (self.place, self.flight) = (self.place + 1, Some(f64::MAX));
                 model.play();

@@ -193,7 +193,10 @@ fn slides_show_each_step_and_leave_the_run_as_it_was() {
     page.wish(Wish::Slide(4));
     page.press("r");
     page.reads(HEADLINE, "x = 2 is committed");
-    assert_eq!(page.text(".present-bar"), "Raft4 of 5Send a request to S5.");
+    assert_eq!(
+        page.text(".present-bar"),
+        "Raft4 of 5Done: send a request to S5"
+    );
     page.wish(Wish::Exported);
     page.lacks(".presenting");
     assert_eq!(
@@ -244,7 +247,82 @@ fn a_write_that_waits_ends_on_its_answer_and_not_on_what_follows_much_later() {
     page.act(Action::Example("A write waits for a cache"));
     page.wish(Wish::Open);
     page.skip();
+    assert!(page.holds("file /config = old"));
+    page.reads(NEXT, "Next: let time pass");
+    page.skip();
     page.reads(HEADLINE, "A has written");
+}
+
+#[test]
+fn the_last_step_of_an_example_is_headed_by_its_lesson() {
+    for (name, steps, lesson) in [
+        ("A watch fires once", 3, "B gets no event"),
+        ("A stale read, and sync", 3, "After B's sync, the copy at"),
+        ("A lock with the herd effect", 2, "has woken B, C and D."),
+        ("A lock without the herd effect", 2, "has woken only B."),
+        ("An ephemeral znode expires", 3, "A's session has ended"),
+        (
+            "A session moves to another server",
+            3,
+            "A has moved from S1",
+        ),
+        ("The event comes before the new data", 2, "the event before"),
+        (
+            "A lock-delay holds back the next client",
+            3,
+            "lock-delay of 1",
+        ),
+        ("Configuration", 3, "B now uses \"red\""),
+    ] {
+        let mut page = Page::still();
+        page.act(Action::Example(name));
+        page.wish(Wish::Open);
+        let walked = page.walk();
+        let (last, _) = walked.last().unwrap();
+        assert!(walked.len() == steps && last.contains(lesson), "{walked:?}");
+    }
+}
+
+#[test]
+fn a_step_names_its_messages_and_the_phase_of_zab() {
+    let mut page = Page::at("?paused&scenario=zab-forwarded-write");
+    page.wish(Wish::Open);
+    page.lacks(".message-name, .phase-strip");
+    page.click("[data-present=print]");
+    page.wish(Wish::Slide(1));
+    assert!(!page.text(".present-bar").contains("crash"));
+    page.wish(Wish::Exported);
+    page.skip();
+    assert_eq!(
+        page.texts(".message-name"),
+        ["Request", "Forward", "PROPOSAL", "ACK", "COMMIT", "Reply"]
+    );
+    let mut page = Page::at("?paused&scenario=zab-first-election");
+    page.wish(Wish::Open);
+    for phase in ["election", "discovery", "synchronisation", "broadcast"] {
+        page.skip();
+        page.reads(".phase-strip [aria-current]", phase);
+    }
+}
+
+#[test]
+fn the_messages_of_a_step_do_not_tell_the_next_action() {
+    let mut page = Page::at("?paused&scenario=chubby-write-waits");
+    page.act(Action::ShowClients(false));
+    page.wish(Wish::Open);
+    while !page.text(NEXT).contains("resume B") {
+        assert!(!page.has("[data-present=next][aria-disabled]"));
+        page.skip();
+    }
+    let notes = page.texts(".time .notes text");
+    assert!(!notes.is_empty() && notes.iter().all(|note| !note.contains("resumed")));
+}
+
+#[test]
+fn the_bar_words_the_options_of_a_call() {
+    let mut page = Page::at("?paused&scenario=chubby-stale-sequencer");
+    page.wish(Wish::Open);
+    page.reads(NEXT, "let A acquire /primary with lock-delay 500ms");
 }
 
 #[test]
