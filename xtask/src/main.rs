@@ -150,7 +150,7 @@ impl Task {
             Self::TrunkHook => build::for_trunk(),
             Self::InstallHook => build::for_install(),
             Self::Notices => notices::write(),
-            Self::Package => build::package().and_then(|()| program::package(false, None)),
+            Self::Package => program::package_with_page(),
             Self::Program { quick, triple } => program::package(quick, triple.as_deref()),
             Self::Test { all, only, resume } => test::run_steps(all, &only, resume),
             Self::Shots(options) => browser::shots(options),

@@ -5,8 +5,31 @@ use anyhow::{Result, ensure};
 use std::env::consts::{ARCH, EXE_SUFFIX, OS};
 use std::fs;
 use std::path::Path;
+use std::process::{Command, Stdio};
 use xtask::shell::{command, run, target};
 use xtask::tools;
+
+/// Builds the page and the program for a release. Both builds keep one core busy for most of their time, so they run
+/// side by side. Only the program's own crate needs the page, and is compiled again.
+pub(crate) fn package_with_page() -> Result<()> {
+    let mut early = compile();
+    early.args(["--release", "--lib", "--quiet"]);
+    // If this build fails, the later one tries again and says why.
+    let mut early = early.stderr(Stdio::null()).spawn()?;
+    let page = build::package();
+    if page.is_err() {
+        early.kill()?;
+    }
+    early.wait()?;
+    page?;
+    package(false, None)
+}
+
+fn compile() -> Command {
+    let mut cargo = command("cargo", &["build", "--locked", "--package", "quorumscope"]);
+    cargo.args(["--features", "picture"]);
+    cargo
+}
 
 /// Compiles the program around `dist/`, tries it, and packs it. `triple` names another target than this machine.
 pub(crate) fn package(quick: bool, triple: Option<&str>) -> Result<()> {
@@ -16,8 +39,7 @@ pub(crate) fn package(quick: bool, triple: Option<&str>) -> Result<()> {
         build::published()?
     };
     ensure!(dist.exists(), "there is no page yet: cargo xtask build");
-    let mut cargo = command("cargo", &["build", "--locked", "--package", "quorumscope"]);
-    cargo.args(["--features", "picture"]);
+    let mut cargo = compile();
     cargo.args((!quick).then_some("--release"));
     let mut folder = target();
     if let Some(triple) = triple {
@@ -51,7 +73,7 @@ fn try_out(program: &Path) -> Result<()> {
     let folder = std::env::temp_dir().join(format!("quorumscope-{}", std::process::id()));
     fs::create_dir_all(&folder)?;
     fs::write(folder.join("1-trial.md"), CHAPTER)?;
-    let mut course = std::process::Command::new(program);
+    let mut course = Command::new(program);
     course.args(["course", ".", "--output", "site"]);
     run(course.current_dir(&folder))?;
     fs::write(
@@ -62,12 +84,12 @@ fn try_out(program: &Path) -> Result<()> {
         "serve faults.scope --port 0 --strict --save run.scope",
         "run run.scope --verdict",
     ] {
-        let mut tool = std::process::Command::new(program);
+        let mut tool = Command::new(program);
         run(tool.args(line.split(' ')).current_dir(&folder))?;
     }
     let has_picture = fs::read_to_string(folder.join("site/trial.html"))?.contains("<svg");
     let has_page = folder.join("site/quorumscope-web_bg.wasm").exists();
-    let mut ours = std::process::Command::new(program);
+    let mut ours = Command::new(program);
     run(ours
         .args(["course", "--output", "ours"])
         .current_dir(&folder))?;
