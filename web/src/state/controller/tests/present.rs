@@ -272,7 +272,7 @@ fn the_last_step_of_an_example_is_headed_by_its_lesson() {
             3,
             "lock-delay of 1",
         ),
-        ("Configuration", 3, "B now uses \"red\""),
+        ("Configuration", 3, "/config"),
     ] {
         let mut page = Page::still();
         page.act(Action::Example(name));
@@ -314,8 +314,9 @@ fn the_messages_of_a_step_do_not_tell_the_next_action() {
         assert!(!page.has("[data-present=next][aria-disabled]"));
         page.skip();
     }
-    let notes = page.texts(".time .notes text");
-    assert!(!notes.is_empty() && notes.iter().all(|note| !note.contains("resumed")));
+    assert!(!page.text(".time .notes").contains("resumed"));
+    page.skip();
+    page.reads(".time .notes", "resumed");
 }
 
 #[test]
