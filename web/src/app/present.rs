@@ -117,9 +117,10 @@ fn ring_view(screen: &Screen) -> Rc<View> {
 fn picture(screen: &Screen, model: &Model, lecture: &Lecture) -> Html {
     let Some(scene) = screen.snapshot.clients_scene.clone() else {
         let stretch = lecture.stretch(model).map(|(from, to)| Stretch(from, to));
+        let phases = phases(&screen.view).filter(|_| screen.desk.shows_time());
         return html! {
             <div class="beside-ring">
-                { for phases(&screen.view).map(|phases| html! { <p class="phase-strip">{ "cluster:" }{ phases }</p> }) }
+                { for phases.map(|phases| html! { <p class="phase-strip">{ "cluster:" }{ phases }</p> }) }
                 <ContextProvider<Option<Stretch>> context={stretch}>{ lower(screen) }</ContextProvider<Option<Stretch>>>
                 { pictures::board(screen) }
             </div>

@@ -127,7 +127,14 @@ fn drawn(chart: &Chart, bar: &LeaseBar, frame: &Frame, all: &[&LeaseBar]) -> (Ht
     let text = |class: &'static str, left: f64, right: f64, names: &[String]| {
         let left = left.max(chart.scroll) + 4.0;
         let room = right.min(chart.right()) - left - 4.0;
-        let name = names.iter().find(|it| lettering::width(it, size) <= room);
+        // The grace period's name is bold.
+        let letters = size
+            * if bar.kind == LeaseKind::Grace {
+                1.12
+            } else {
+                1.0
+            };
+        let name = (names.iter()).find(|name| lettering::width(name, letters) <= room);
         let name = name.filter(|_| frame.height >= size - 1.0)?;
         Some(
             html! { <text {class} x={num(left).to_string()} y={y.clone()}>{ name.clone() }</text> },

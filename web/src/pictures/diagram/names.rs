@@ -32,6 +32,10 @@ pub(super) fn names(chart: &Chart, from: Time) -> Html {
     let is_news = |arrow: &&Arrow| {
         arrow.family != Family::Beat && arrow.ends > from && arrow.sent < chart.horizon
     };
+    // The leases of an overview have their own names in the same places.
+    if chart.is_overview {
+        return Html::default();
+    }
     let mut placed: Vec<(&Arrow, Area)> = Vec::new();
     for arrow in chart.arrows().filter(is_news) {
         let is_named = placed.iter().any(|(named, _)| named.kind == arrow.kind);
