@@ -390,6 +390,25 @@ fn a_lesson_says_who_was_woken_only_if_nobody_else_has_an_event() {
 }
 
 #[test]
+fn a_lesson_blames_a_session_only_for_the_znodes_that_no_client_has_deleted() {
+    let before = price("zab")
+        + "; client A create /e ephemeral; client A create /f ephemeral; wait 200ms; client A kill";
+    let lesson = |lines| {
+        let (view, trail) = trail_after(&before, lines);
+        let lesson = trail.lesson(&view, Protocol::Zab);
+        lesson.first().map(ToString::to_string)
+    };
+    assert_eq!(
+        lesson("wait 3s").unwrap(),
+        "A's session has ended, and its ephemeral znodes are gone."
+    );
+    assert_eq!(
+        lesson("client B delete /e; client B delete /f; wait 3s"),
+        None
+    );
+}
+
+#[test]
 fn only_the_proposal_that_a_client_has_learned_is_marked_as_the_decision() {
     let marked = |player: &Player| {
         let nodes = coordination_of(player.world()).nodes.into_iter();

@@ -5,7 +5,7 @@ use super::trail::{Arrow, Trail, Way};
 use super::{CardView, CoordinationView, SessionStatus, WatchStatus};
 use crate::ids::{ClientId, ServerId};
 use crate::script::Protocol;
-use crate::sentence::{Sentence, Urgency, words};
+use crate::sentence::{Sentence, Urgency, verb, words};
 use crate::sorting::distinct;
 use crate::spec::Ability;
 use crate::time::Duration;
@@ -20,8 +20,8 @@ pub(super) enum Lesson {
     LockDelay(ClientId, Duration),
     /// A node has changed again since the client's last event, and the client has no watch.
     Unsent(ClientId),
-    /// The client's session has ended, and a node that it has owned is deleted.
-    Ended(ClientId),
+    /// The client's session has ended, and at least so many nodes that it has owned are deleted.
+    Ended(ClientId, usize),
     /// The deletion of the first client's node has sent an event to the others, and to nobody else.
     Woken(ClientId, Vec<ClientId>),
     /// The client has taken its session from the first server to the second.
@@ -71,11 +71,9 @@ impl Trail {
             Some(Lesson::Unsent(client)) => {
                 words![client, " gets no event, because it has no watch any more."]
             }
-            Some(Lesson::Ended(client)) => {
-                words![
-                    client,
-                    "'s session has ended, and its ephemeral znode is gone."
-                ]
+            Some(Lesson::Ended(client, count)) => {
+                let gone = verb(count, "znode is gone.", "znodes are gone.");
+                words![client, "'s session has ended, and its ephemeral ", gone]
             }
             Some(Lesson::Woken(owner, woken)) => {
                 // The state line begins with the lock's new holder.
@@ -124,15 +122,19 @@ impl Trail {
         };
         let deleted = || {
             let owned = of(Way::Owned).next()?;
+            // A client's write may have deleted the node, or have caused the events.
+            if of(Way::Write).any(|write| write.node == owned.node) {
+                return None;
+            }
             if card(owned)?.session == SessionStatus::Ended {
-                return Some(Lesson::Ended(owned.client));
+                let own = of(Way::Owned).filter(|other| other.client == owned.client);
+                return Some(Lesson::Ended(owned.client, own.count()));
             }
             let woken = distinct(of(Way::Event).map(|event| event.client));
             let is_lock = view.nodes.iter().any(|node| node.grant.is_some());
-            // An event about another node, or after a write of this one, may have another cause.
+            // An event about another node may have another cause.
             let is_complete = !(self.has_hidden_event || view.clients.iter().any(is_firing))
-                && of(Way::Event).all(|event| event.node == owned.node)
-                && of(Way::Write).all(|write| write.node != owned.node);
+                && of(Way::Event).all(|event| event.node == owned.node);
             (is_lock && is_complete && !woken.is_empty())
                 .then_some(Lesson::Woken(owned.client, woken))
         };
