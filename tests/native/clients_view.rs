@@ -355,7 +355,7 @@ fn a_stale_read_of_a_znode_that_was_deleted_earlier_has_its_copy() {
             + "; link S3 -> S1 latency 50ms; client A delete /price; until client A idle";
         let read = "client B get /price; until client B idle";
         assert_eq!(copies_after(&before, read), "S1 Behind 10 [get]");
-        assert_eq!(copies_after(&before, &format!("wait 300ms; {read}")), "");
+        assert_eq!(copies_after(&(before + "; wait 300ms"), read), "");
     }
 }
 
@@ -399,7 +399,7 @@ fn a_lesson_blames_a_session_only_for_the_znodes_that_no_client_has_deleted() {
         lesson.first().map(ToString::to_string)
     };
     assert_eq!(
-        lesson("wait 3s").unwrap(),
+        lesson("client B get /price; wait 3s").unwrap(),
         "A's session has ended, and its ephemeral znodes are gone."
     );
     assert_eq!(
@@ -423,7 +423,7 @@ fn only_the_proposal_that_a_client_has_learned_is_marked_as_the_decision() {
     assert_eq!(marked(&player), [""; 0]);
     run(
         &mut player,
-        "wait 200ms; client B recipe consensus /d red; wait 300ms",
+        "client A get /d; wait 200ms; client B recipe consensus /d red; wait 300ms",
     );
     assert_eq!(marked(&player), [first]);
 }
