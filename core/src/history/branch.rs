@@ -219,7 +219,12 @@ impl Branch {
                     }
                 }
                 Want::Nothing => {
-                    let happened = self.frontier.event(until);
+                    // While all servers are down, a step has no event, and must not run to the end of time.
+                    let happened = if until == Time::MAX {
+                        self.frontier.next_event()
+                    } else {
+                        self.frontier.event(until)
+                    };
                     return if happened {
                         self.take_in()
                     } else {

@@ -95,6 +95,16 @@ impl Frontier {
         happened
     }
 
+    /// Lets the next event happen, however late it is. Without one, the clock stays where it is.
+    pub(super) fn next_event(&mut self) -> bool {
+        let happened = self.cursor.world.step().is_some();
+        if happened {
+            self.cursor.moves += 1;
+            self.monitor.after_event(&self.cursor.world);
+        }
+        happened
+    }
+
     /// Carries out a command. What is due at this instant must have happened.
     pub(super) fn command(&mut self, command: &Command) -> Result<Command, Refused> {
         let done = self.cursor.command(command)?;

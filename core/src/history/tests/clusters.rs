@@ -178,3 +178,17 @@ wait 1s
 ";
     assert_eq!(outcome(text), (vec![], vec![]));
 }
+
+#[test]
+fn a_step_while_all_servers_are_down_leaves_the_clock_alone() {
+    let mut player = Player::open("servers 1").unwrap();
+    for line in ["until leader", "crash S1", "wait 1s"] {
+        player.run(line).unwrap();
+    }
+    let now = player.now();
+    assert!(!player.step() && !player.next_turn());
+    assert_eq!(player.now(), now);
+    player.run("restart S1").unwrap();
+    assert!(player.step());
+    assert!(Player::open(&player.script()).is_ok());
+}
