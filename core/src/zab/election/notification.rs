@@ -51,7 +51,7 @@ impl<T: Payload> Replica<T> {
         if asks && counts && notification.round < self.election.round {
             self.answer(from, turn);
         }
-        if self.goes_on_after(notification, turn) {
+        if self.goes_on_after(from, notification, turn) {
             self.consider(from, notification, turn);
         } else {
             let reason = IgnoreReason::NotBetterThanDecided;
@@ -86,7 +86,12 @@ impl<T: Payload> Replica<T> {
 
     /// Whether the election goes on with this notification. While a server waits out
     /// `finalizeWait`, only a better vote makes it; anything else restarts the wait.
-    fn goes_on_after(&mut self, notification: &Notification, turn: &mut Turn<'_, T>) -> bool {
+    fn goes_on_after(
+        &mut self,
+        from: ServerId,
+        notification: &Notification,
+        turn: &mut Turn<'_, T>,
+    ) -> bool {
         let better = notification.vote.is_some_and(|vote| self.is_better(vote));
         let finalize_wait = self.settings.finalize_wait;
         let Standing::Looking(looking) = &mut self.standing else {
@@ -103,6 +108,10 @@ impl<T: Payload> Replica<T> {
         if looking.finalizing {
             looking.finalizing = false;
             turn.cancel_timers(&[Timer::Finalize]);
+        } else if patience == self.settings.resend.1 && !self.membership.active.is_voter(from) {
+            // `ZooKeeper` restarts the wait for every notification. A voter of the next configuration may not hear the
+            // present voters, and then repeats its vote between theirs. This server would never repeat its own.
+            return true;
         }
         turn.set_timer(Timer::Resend, patience);
         true
