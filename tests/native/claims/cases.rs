@@ -408,6 +408,21 @@ const TRAPS: &[(&str, &str, &str)] = &[
         "S5 leads.",
         "as soon as its own disk",
     ),
+    (
+        "seed 5201; wait 71719us; client A create /e ephemeral; client A recipe lock /l; client B recipe lock /l; wait 71719us; crash S2; wait 42765us; isolate S5; wait 775468us; cut S1 -> S3",
+        "B waits for an answer to create /l.",
+        "but S1 is cut off",
+    ),
+    (
+        "protocol zab; servers 2; seed 3775; wait 79225us; client A create /e ephemeral; client A recipe lock /l; client B recipe lock /l; wait 336246us; cut S1 -> S2",
+        "A waits for an answer to create /l/A1x1-lock-.",
+        "but S1 is cut off",
+    ),
+    (
+        "seed 5850; wait 800ms; cut S1 -> S2; cut S3 -> S2; cut S4 -> S2; request S2; wait 536566us; pause S1; wait 530us; cut S1 -> S5; cut S2 -> S5; wait 2813us; request S2; wait 410723us",
+        "S3 and S4 stand for election",
+        "split",
+    ),
 ];
 
 /// Stops exactly where the last line does.

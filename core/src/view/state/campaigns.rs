@@ -62,7 +62,14 @@ pub(super) fn without_leader(health: Health<'_>) -> Vec<Claim> {
                 has_voted(voter) && is_prompt(health, *id, voter)
             })
     };
-    let failure = if is_contest && rivals.iter().all(has_lost_to_rivals) {
+    // A server that is heard but hears no answer can hold back every later campaign, so the split is not to blame.
+    let is_disturbed = |rival: &ServerId| {
+        health
+            .awake()
+            .any(|id| health.carries(id, *rival) && !health.carries(*rival, id))
+    };
+    let is_split = || rivals.iter().all(has_lost_to_rivals) && !rivals.iter().any(is_disturbed);
+    let failure = if is_contest && is_split() {
         Claim::SplitVote(rivals)
     } else if is_contest && rivals.iter().any(|id| could_win(health, *id)) {
         tally()

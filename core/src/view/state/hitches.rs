@@ -136,6 +136,8 @@ fn may_apply_more(health: Health<'_>, server: ServerId) -> bool {
             let may_commit = leader.last > leader.committed || health.is_arriving(server, peer);
             leader.committed.max(health.world.past.commit.1) > own.applied
                 || peer != server && may_commit && health.can_commit(peer)
+                // Confirmations that were sent before a cut can still commit an entry.
+                || peer != server && commit::is_possible(health, peer)
                 || health.has_backlog(peer)
         }
         _ => {
