@@ -98,6 +98,8 @@ impl<T: Payload> Replica<T> {
             return false;
         };
         let patience = looking.patience;
+        let (shortest, longest) = self.settings.resend;
+        let is_prolonged = patience > shortest || patience == longest;
         if self
             .notes
             .exception(looking.finalizing && !better, || Check::Finalizing)
@@ -108,7 +110,7 @@ impl<T: Payload> Replica<T> {
         if looking.finalizing {
             looking.finalizing = false;
             turn.cancel_timers(&[Timer::Finalize]);
-        } else if patience == self.settings.resend.1 && !self.membership.active.is_voter(from) {
+        } else if is_prolonged && !self.membership.active.is_voter(from) {
             // `ZooKeeper` restarts the wait for every notification. A voter of the next configuration may not hear the
             // present voters, and then repeats its vote between theirs. This server would never repeat its own.
             return true;
