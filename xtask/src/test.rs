@@ -102,10 +102,11 @@ const STEPS: [Step; 20] = [
     },
     Step {
         name: "controller",
-        holds: "the native tests of the page's controller pass at their full sizes",
+        holds: "the native tests of the page's controller pass at their full sizes, in a release build",
         tier: Tier::Slow,
         check: Check::Call(|tests| {
-            let mut cargo = command("cargo", &["test", "--locked", "--lib", "controller::"]);
+            let mut cargo = command("cargo", &["test", "--locked", "--profile=search"]);
+            cargo.args(["--lib", "controller::"]);
             cargo.args(EVERYTHING).args(WITHOUT_DEFAULT_MEMBERS);
             run_and_read(cargo.env(ALL_SEEDS, "1"), |line| tests.read(line))
         }),
