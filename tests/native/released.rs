@@ -229,3 +229,22 @@ fn a_program_for_709ade7_finds_its_paths() {
     assert!(run.holds(&Condition::new(claim(true), [])));
     assert!(!run.holds(&Condition::new(claim(true), [claim(false)])));
 }
+
+#[test]
+fn a_program_for_0_1_7_finds_what_that_release_added() {
+    use quorumscope_core::ids::ServerId;
+    use quorumscope_core::{raft, view};
+
+    #[expect(dead_code, reason = "it only has to compile")]
+    fn deviation<P: raft::Payload>(replica: &mut raft::Replica<P>) -> Option<String> {
+        Some(replica.take_deviation()?.words())
+    }
+
+    let mut algorithm = raft::Algorithm::default();
+    assert!(algorithm.fast_backtracking);
+    algorithm.fast_backtracking = false;
+    assert_ne!(algorithm, raft::Algorithm::default());
+
+    let run = replayed("servers 3\nat 1ms timeout S1\nat 500ms request S1\nend 1s");
+    assert!(!view::is_behind(run.world(), ServerId::new(1)));
+}

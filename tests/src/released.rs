@@ -43,19 +43,20 @@ fn samples(subfolder: &str, extension: &str) -> Vec<String> {
 pub fn links() -> Vec<String> {
     let links = [
         "ac2cf1b", "7384e89", "f1b7b890", "85eebbd2", "b96f713a", "b02b59e7", "416c1da8",
+        "69e80d55",
     ]
     .map(|release| samples(&format!("{release}/links"), ".url"))
     .concat();
-    assert_eq!(links.len(), 44);
+    assert_eq!(links.len(), 48);
     links
 }
 
 /// The runs that the laboratory saved as files. Each is its path without an extension.
 pub fn runs() -> Vec<String> {
-    let runs = ["85eebbd2", "b96f713a", "b02b59e7", "416c1da8"]
+    let runs = ["85eebbd2", "b96f713a", "b02b59e7", "416c1da8", "69e80d55"]
         .map(|release| samples(&format!("{release}/runs"), ".scope"))
         .concat();
-    assert_eq!(runs.len(), 14);
+    assert_eq!(runs.len(), 18);
     runs
 }
 
@@ -67,19 +68,24 @@ pub fn scripts() -> Vec<String> {
         "b02b59e7/scripts",
         "b02b59e7/serve",
         "416c1da8/scripts",
+        "69e80d55/scripts",
     ]
     .map(|folder| samples(folder, ".scope"))
     .concat();
-    assert_eq!(scripts.len(), 10);
+    assert_eq!(scripts.len(), 13);
     scripts
 }
 
 /// The questions that Share has written. Each is its path without an extension.
 pub fn questions() -> Vec<String> {
-    let questions = ["b02b59e7/questions", "416c1da8/questions"]
-        .map(|folder| samples(folder, ".url"))
-        .concat();
-    assert_eq!(questions.len(), 3);
+    let questions = [
+        "b02b59e7/questions",
+        "416c1da8/questions",
+        "69e80d55/questions",
+    ]
+    .map(|folder| samples(folder, ".url"))
+    .concat();
+    assert_eq!(questions.len(), 4);
     questions
 }
 

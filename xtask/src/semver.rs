@@ -6,7 +6,7 @@ use anyhow::{Context, Result, ensure};
 use xtask::shell::{command, find, run};
 
 /// The last release.
-const BASELINE: &str = "416c1da8";
+const BASELINE: &str = "69e80d55";
 
 /// Every library of the product. The modules of the workshop and of `trace.html` are each a `cdylib`, which no Rust program can import.
 const LIBRARIES: [&str; 7] = [

@@ -9,15 +9,15 @@ use crate::course::{Running, folder};
 use crate::process::{command, joined, output, start};
 
 /// A running `laboratory`, whose browser is `echo`.
-struct Opened {
+pub(crate) struct Opened {
     _server: Running,
     host: String,
     /// What follows `laboratory.html` in the address that the browser got.
-    parameters: String,
+    pub(crate) parameters: String,
 }
 
 impl Opened {
-    fn new(folder: &Path, argument: &str, input: &str) -> Self {
+    pub(crate) fn new(folder: &Path, argument: &str, input: &str) -> Self {
         let mut command = command(&format!("laboratory {argument} --port 0 --page page"));
         command.current_dir(folder).env("BROWSER", "echo");
         let mut server = Running(start(&mut command, input));
@@ -41,7 +41,7 @@ impl Opened {
         answer.split_once("\r\n\r\n").unwrap().1.to_owned()
     }
 
-    fn script(&self) -> String {
+    pub(crate) fn script(&self) -> String {
         self.get(self.parameters.strip_prefix("?src=").unwrap())
     }
 }

@@ -8,6 +8,7 @@ mod v0_1_3;
 mod v0_1_4;
 mod v0_1_5;
 mod v0_1_6;
+mod v0_1_7;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -28,6 +29,10 @@ const V0_1_3: Release = Release("85eebbd2");
 const V0_1_4: Release = Release("b96f713a");
 const V0_1_5: Release = Release("b02b59e7");
 const V0_1_6: Release = Release("416c1da8");
+const V0_1_7: Release = Release("69e80d55");
+const ALL: [Release; 8] = [
+    AC2CF1B, V0_1_1, V0_1_2, V0_1_3, V0_1_4, V0_1_5, V0_1_6, V0_1_7,
+];
 
 /// The scenarios that meet a fault which has been corrected since. `docs/reference/upgrade-steps.md` describes each fault.
 const CORRECTED: [&str; 4] = [
@@ -274,7 +279,7 @@ fn hand_ins_that_draw_from_every_question_keep_their_scores() {
 
 #[test]
 fn released_flags_and_rules_still_exist() {
-    for release in [AC2CF1B, V0_1_1, V0_1_2, V0_1_3, V0_1_4, V0_1_5, V0_1_6] {
+    for release in ALL {
         for (file, query) in [
             ("callers/flags.txt", "{} -h"),
             ("callers/rules.txt", "rules {} --names"),
@@ -295,7 +300,7 @@ fn released_flags_and_rules_still_exist() {
 
 #[test]
 fn the_json_of_a_run_holds_all_that_it_held() {
-    for release in [AC2CF1B, V0_1_1, V0_1_2, V0_1_3, V0_1_4, V0_1_5, V0_1_6] {
+    for release in ALL {
         for file in release.files("callers", ".json") {
             let script = file.replace("callers", "links").replace(".json", ".scope");
             let mut then = json(&release.read(&file));
