@@ -31,6 +31,7 @@ fn a_first_election_is_a_handful_of_rows() {
         "S3 becomes leader of term 1.",
     ];
     let raft = told("seed 3", &ELECTED, Weight::Turn);
+    assert_eq!(raft.len(), rows.len(), "{raft:#?}");
     assert!(
         raft.iter()
             .zip(rows)
