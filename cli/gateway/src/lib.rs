@@ -9,7 +9,7 @@
 //! | `plan`, `line`, `task`, `rerun` | the script or recording that is served, and the steps that are still to run |
 //! | `faults`, `lost_reply`, `batch`, `report` | which faults have fired, and what has failed |
 //! | `run`, `names`, `recording` | the world with its programs |
-//! | `ports`, `connection`, `journal`, `engine` | sockets, the recording's file, and the event loop |
+//! | `ports`, `connection`, `journal`, `seal`, `engine` | sockets, the recording's file with its checksum, and the event loop |
 //! | `gateway`, `handle` | what other threads can do |
 //! | [`control`] | HTTP and WebSocket, for the page and for tests |
 //!
@@ -35,11 +35,15 @@ mod recording;
 mod report;
 mod rerun;
 mod run;
+#[doc(hidden)]
+pub mod seal;
 mod task;
 mod traffic;
 mod words;
 
 pub use gateway::{Gateway, Notice, Outcome, StartError};
 pub use handle::{Handle, LineError, Stopped};
+#[doc(hidden)]
+pub use journal::{is_unedited_recording, sealed_recording};
 pub use plan::{Options, Plan, PlanError};
 pub use recording::Update;

@@ -194,6 +194,18 @@ impl Plan {
     }
 }
 
+/// Whether a header has a value for each setting that `serve` always writes into a recording.
+pub(crate) fn has_usual_settings(header: &Header) -> bool {
+    let usual = USUAL.iter().filter_map(|text| text.parse::<Setting>().ok());
+    let mut needed = usual.filter(|setting| setting.applies_to(header.protocol));
+    needed.all(|setting| {
+        header
+            .settings
+            .iter()
+            .any(|own| own.name() == setting.name())
+    })
+}
+
 /// Whether a step speaks for a program. Only the program's connection may do that.
 pub(crate) fn is_traffic(step: &Step) -> bool {
     matches!(step, Step::Command { command: Command::Program { action, .. }, .. } if !action.is_fault())

@@ -13,8 +13,8 @@ use quorumscope_core::view::digest_of;
 use crate::journal::Journal;
 use crate::report::Report;
 
-/// Room for the last line.
-const RESERVE: usize = 128;
+/// Room for the last line, with its checksum.
+const RESERVE: usize = 256;
 
 /// Marks the last line of a recording that has reached its limit.
 pub(crate) const FULL: &str = "# The recording was full.";
@@ -102,7 +102,7 @@ impl Recording {
 
     fn finish_file(&mut self) {
         if let Some((_, end)) = self.end.clone() {
-            self.write(|journal| journal.replace_end(&format!("{end}\n")));
+            self.write(|journal| journal.finish(&end));
             self.is_saved = self.journal.take().is_some();
         }
     }

@@ -95,6 +95,12 @@ impl Record {
         })
     }
 
+    /// Whether a text is a record, and holds nothing else.
+    pub(crate) fn is_all_of(text: &str) -> bool {
+        let known = serde_json::from_str::<Self>(text).and_then(serde_json::to_value);
+        known.is_ok_and(|known| text.parse().ok() == Some(known))
+    }
+
     pub(crate) fn to_json(&self) -> String {
         serde_json::to_string_pretty(self).expect("a record has names for all it holds") + "\n"
     }

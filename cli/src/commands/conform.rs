@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::values::one_of;
 use crate::conform::{Difference, Scenario, Service, difference, etcd, parse_from, replay};
-use crate::output::{Inputs, Kind, Output};
+use crate::output::{Inputs, Kind, Output, TRACE_FIELD};
 use crate::source::{self, MAX_FILE_BYTES};
 use crate::{Verdict, print_line};
 
@@ -156,7 +156,12 @@ fn report(
 fn trace_of(seen: &[(&Scenario, Vec<Value>)]) -> String {
     let mut text = String::new();
     for (scenario, actual) in seen {
-        for line in std::iter::once(&scenario.header).chain(actual) {
+        // The input may be an earlier output, whose checksum does not hold for this trace.
+        let mut header = scenario.header.clone();
+        if let Some(fields) = header.as_object_mut() {
+            fields.remove(TRACE_FIELD);
+        }
+        for line in std::iter::once(&header).chain(actual) {
             text.push_str(&line.to_string());
             text.push('\n');
         }

@@ -1,12 +1,12 @@
-//! The kinds of files that the tool writes, and how it recognises an earlier one.
+//! The kinds of files that the tool writes, and how it recognises an earlier one that nobody has edited.
 
-use std::fs::File;
-use std::io::{self, Read};
-use std::path::Path;
+use std::borrow::Cow;
 
-use quorumscope_core::script::limits::MAX_SCRIPT_BYTES;
-use serde_json::Value;
+use quorumscope_gateway::seal::{is_sealed_script, seal_script};
+use quorumscope_gateway::{is_unedited_recording, sealed_recording};
 
+use super::seal::{is_sealed, seal};
+use crate::check::Record;
 use crate::source::Decoded;
 
 /// What a command writes into a file.
@@ -22,71 +22,93 @@ pub(crate) enum Kind {
     Recording,
     FuzzResult,
     Picture,
-    /// A file of a site, in a folder that already holds a site.
-    SiteUpdate,
     /// A file that never replaces another, such as a chapter for the author to edit.
     New,
 }
 
 impl Kind {
-    /// Completes "this file is not …".
-    pub(super) const fn name(self) -> &'static str {
+    /// The command that writes this kind. Its name is a part of the note in a file.
+    const fn command(self) -> &'static str {
         match self {
-            Self::RaftTrace => "a Raft trace",
-            Self::Replay => "a trace from `conform --trace`",
-            Self::Record => "a record from `check --save`",
-            Self::Sweep => "a table from `sweep`",
-            Self::ShortScript => "a script from `shrink`",
-            Self::Recording => "a recording",
-            Self::FuzzResult => "a result of `quorumscope fuzz`",
-            Self::Picture => "an SVG, PNG or PDF file",
-            Self::SiteUpdate | Self::New => "empty",
+            Self::RaftTrace => "run",
+            Self::Replay => "conform",
+            Self::Record => "check",
+            Self::Sweep => "sweep",
+            Self::ShortScript => "shrink",
+            Self::Recording => "serve",
+            Self::FuzzResult => "fuzz",
+            Self::Picture => "picture",
+            Self::New => "new",
         }
     }
 
-    /// Whether an existing file is blank or of this kind. Its beginning decides, so an interrupted output counts, too.
-    pub(super) fn may_replace(self, path: &Path) -> io::Result<bool> {
-        let mut bytes = Vec::new();
-        (File::open(path)?.take(MAX_SCRIPT_BYTES as u64)).read_to_end(&mut bytes)?;
-        let Ok(Decoded { text, .. }) = Decoded::from_bytes(&bytes) else {
-            let is_picture = bytes.starts_with(b"\x89PNG") || bytes.starts_with(b"%PDF-");
-            return Ok(self == Self::SiteUpdate || self == Self::Picture && is_picture);
+    /// Why a file is not replaced, and how to go on.
+    pub(super) fn refusal(self) -> String {
+        let reason = match self {
+            Self::New => "this file already exists".to_owned(),
+            _ => format!(
+                "this file is not recognised as an unedited output of `quorumscope {}`",
+                self.command()
+            ),
         };
-        let text = text.trim();
-        let first = text.lines().next().unwrap_or_default();
-        let has_keys = |keys: &[&str]| {
-            text.starts_with('{') && keys.iter().all(|key| text.contains(&format!("\"{key}\"")))
-        };
-        let starts_with_lines = |words: &[&str]| {
-            let first_words = text.lines().filter_map(|line| line.split(' ').next());
-            first_words.take(words.len()).eq(words.iter().copied())
-        };
-        // The printer always writes these lines, in this order. Authors rarely do.
-        let header = ["quorumscope", "protocol", "servers", "seed", "behaviour"];
-        Ok(text.is_empty()
-            || match self {
-                Self::RaftTrace => has_keys(&["raft_trace"]),
-                // A trace from a real system has the same fields, but its recorder spaces or orders them differently.
-                Self::Replay => serde_json::from_str::<Value>(first).is_ok_and(|line| {
-                    line["scenario"].is_string() && line.to_string().as_str() == first
-                }),
-                Self::Record => has_keys(&["behaviour", "figures"]),
-                Self::Sweep => first.starts_with("run,") && first.ends_with(",outcome"),
-                // A recording ends with a digest, or with a comment if it was interrupted.
-                Self::ShortScript => {
-                    let last = text.lines().last().unwrap_or_default();
-                    starts_with_lines(&header[..4])
-                        && !(text.contains("\n#")
-                            || last.contains('#')
-                            || last.contains(" digest "))
-                }
-                Self::Recording => starts_with_lines(&header),
-                Self::FuzzResult => has_keys(&["version", "runs"]),
-                Self::Picture => {
-                    text.starts_with("<svg") || text.starts_with("<?xml") && text.contains("<svg")
-                }
-                Self::SiteUpdate => true,
-                Self::New => false,
-            })
+        format!(
+            "{reason}, so it is not overwritten. Choose another file or folder for the output, or delete this file"
+        )
     }
+
+    /// The content as its file holds it. People also write scripts, traces and pictures, so these get a checksum.
+    pub(super) fn seal(self, content: &[u8]) -> Cow<'_, [u8]> {
+        let text = || String::from_utf8_lossy(content);
+        match self {
+            Self::RaftTrace | Self::Replay | Self::Picture => seal(content, self.command()).into(),
+            Self::ShortScript => seal_script(&text(), self.command()).into_bytes().into(),
+            Self::Recording => sealed_recording(&text()).into_bytes().into(),
+            Self::Record | Self::Sweep | Self::FuzzResult | Self::New => content.into(),
+        }
+    }
+
+    /// Whether replacing the file `old` loses nobody's work. `new` is the content without its checksum, once it is known.
+    ///
+    /// Earlier releases and the standard output give no checksum. Such a file may get the same content again, so a
+    /// file that begins like this kind passes until `new` is known.
+    pub(super) fn may_replace(self, old: &[u8], new: Option<&[u8]>) -> bool {
+        if new == Some(old) || self == Self::Picture && is_sealed(old, self.command()) {
+            return true;
+        }
+        let Ok(Decoded { text, .. }) = Decoded::from_bytes(old) else {
+            return false;
+        };
+        let may_be_same = |start: &str| new.is_none() && text.starts_with(start);
+        let has_note = || is_sealed(text.as_bytes(), self.command());
+        text.trim().is_empty()
+            || new == Some(text.as_bytes())
+            || match self {
+                Self::RaftTrace | Self::Replay => has_note() || may_be_same("{"),
+                Self::Picture => has_note(),
+                Self::ShortScript => {
+                    is_sealed_script(&text, self.command()) || may_be_same("quorumscope ")
+                }
+                Self::Recording => is_unedited_recording(&text),
+                Self::Record => Record::is_all_of(&text),
+                Self::Sweep => is_sweep(&text),
+                // `--resume` has read and kept the result. The draft beside it may be cut off.
+                Self::FuzzResult => {
+                    text.starts_with('{')
+                        && text.contains("\"version\"")
+                        && text.contains("\"runs\"")
+                }
+                Self::New => false,
+            }
+    }
+}
+
+/// Whether a table has the columns of a sweep, and its runs in their order. CSV has no place for a checksum.
+fn is_sweep(text: &str) -> bool {
+    let mut table = csv::Reader::from_reader(text.as_bytes());
+    let has_columns = table.headers().is_ok_and(|columns| {
+        let columns: Vec<_> = columns.iter().collect();
+        matches!(columns[..], ["run", .., "seed", _, "outcome"])
+    });
+    let mut rows = table.records().enumerate();
+    has_columns && rows.all(|(run, row)| row.is_ok_and(|row| row[0].parse() == Ok(run)))
 }

@@ -1,17 +1,20 @@
 //! Every file that the tool writes. A command can write only to an [`Output`], and [`Output::claim`] refuses a file that
-//! is the command's input or is of another kind. A slip such as `run --trace *.scope` therefore loses nothing.
+//! is the command's input, or that it does not recognise as an unedited output of the same command. A slip such as
+//! `run --trace *.scope` therefore loses nothing.
 
 mod kind;
+mod seal;
+mod site;
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use quorumscope_site::Files;
-
-use crate::built_page::LANDMARK;
+use crate::source::MAX_FILE_BYTES;
 pub(crate) use kind::Kind;
+pub(crate) use seal::TRACE_FIELD;
+pub(crate) use site::write_site;
 
 /// The files that a command reads.
 #[derive(Default)]
@@ -35,36 +38,71 @@ impl Inputs {
 /// A file that a command may write.
 pub(crate) struct Output {
     path: PathBuf,
+    kind: Kind,
     /// The standard output or error, if the path names it. Opening the path would erase a log that the shell appends to.
     stream: Option<File>,
 }
 
 impl Output {
-    /// Checks that writing to `path` destroys nothing but an earlier output of this kind. It changes no file.
+    /// Checks, before a command's work begins, that `path` holds nothing but an earlier output. It changes no file.
     pub(crate) fn claim(path: &Path, kind: Kind, inputs: &Inputs) -> Result<Self, String> {
+        let output = Self::locate(path, kind, inputs)?;
+        output.check(None)?;
+        Ok(output)
+    }
+
+    /// Like [`Self::claim`], for a content that is already known.
+    #[cfg(feature = "picture")]
+    pub(crate) fn claim_for(
+        content: &[u8],
+        path: &Path,
+        kind: Kind,
+        inputs: &Inputs,
+    ) -> Result<Self, String> {
+        let output = Self::locate(path, kind, inputs)?;
+        output.check(Some(content))?;
+        Ok(output)
+    }
+
+    /// Refuses a folder, and a file that the command reads.
+    fn locate(path: &Path, kind: Kind, inputs: &Inputs) -> Result<Self, String> {
         let refuse = |reason: &str| Err(format!("{}: {reason}", path.display()));
-        let output = Self {
-            path: path.to_owned(),
-            stream: standard_stream(path),
-        };
         match identity(path) {
             None if path.is_dir() => refuse("this is a folder. Name a file for the output"),
             Some(file) if inputs.0.contains(&file) => refuse(
                 "the command reads this file, so it is not overwritten. Choose another file for the output",
             ),
-            Some(_)
-                if output.stream.is_none()
-                    && !kind
-                        .may_replace(path)
-                        .map_err(|error| output.failure(&error))? =>
-            {
-                refuse(&format!(
-                    "this file is not {}, so it is not overwritten. Choose another file or folder for the output, or delete this file",
-                    kind.name()
-                ))
-            }
-            _ => Ok(output),
+            _ => Ok(Self {
+                path: path.to_owned(),
+                kind,
+                stream: standard_stream(path),
+            }),
         }
+    }
+
+    /// Refuses a file that may hold somebody's work.
+    fn check(&self, content: Option<&[u8]>) -> Result<(), String> {
+        match self.read()? {
+            Some(old) if !self.kind.may_replace(&old, content) => Err(self.refusal()),
+            _ => Ok(()),
+        }
+    }
+
+    /// The content that writing would replace.
+    fn read(&self) -> Result<Option<Vec<u8>>, String> {
+        let Some(file) = fs::metadata(&self.path).ok().filter(|_| !self.is_stream()) else {
+            return Ok(None);
+        };
+        if file.len() > MAX_FILE_BYTES as u64 {
+            return Err(self.refusal());
+        }
+        fs::read(&self.path)
+            .map(Some)
+            .map_err(|error| self.failure(&error))
+    }
+
+    fn refusal(&self) -> String {
+        format!("{}: {}", self.path.display(), self.kind.refusal())
     }
 
     /// Like [`Self::claim`], for an option that may be absent.
@@ -93,17 +131,40 @@ impl Output {
         }
     }
 
+    /// Writes the content, with a checksum if its kind has one. The file is checked again, because the work may have
+    /// taken long.
     pub(crate) fn write(&self, content: impl AsRef<[u8]>) -> Result<(), String> {
+        self.check(Some(content.as_ref()))?;
+        self.replace(&self.kind.seal(content.as_ref()))
+    }
+
+    /// Writes a content that cannot be made again. If another file has taken the output's place, the content goes into a
+    /// numbered file beside it. Returns the file that was written.
+    pub(crate) fn write_or_number(&self, content: &str) -> Result<PathBuf, String> {
+        let mut path = self.path.clone();
+        if self.check(Some(content.as_bytes())).is_ok() {
+            return self.write(content).map(|()| path);
+        }
+        let mut number = 0;
+        while path.exists() {
+            number += 1;
+            path = self.path.with_added_extension(number.to_string());
+        }
+        Self::claim(&path, self.kind, &Inputs::default())?.write(content)?;
+        Ok(path)
+    }
+
+    fn replace(&self, bytes: &[u8]) -> Result<(), String> {
         self.open()
-            .and_then(|mut file| file.write_all(content.as_ref()))
+            .and_then(|mut file| file.write_all(bytes))
             .map_err(|error| self.failure(&error))
     }
 
-    /// Like [`Self::write`], but first creates the folders that are missing.
-    fn write_with_folders(&self, content: &[u8]) -> Result<(), String> {
+    /// Like [`Self::replace`], but first creates the folders that are missing.
+    fn replace_with_folders(&self, bytes: &[u8]) -> Result<(), String> {
         fs::create_dir_all(self.path.parent().unwrap_or(&self.path))
             .map_err(|error| self.failure(&error))?;
-        self.write(content)
+        self.replace(bytes)
     }
 
     /// The message for an error of this file.
@@ -148,26 +209,7 @@ impl Checkpoint {
 
 /// Writes a file that does not exist yet, and its folders.
 pub(crate) fn create(path: &Path, text: &str) -> Result<(), String> {
-    Output::claim(path, Kind::New, &Inputs::default())?.write_with_folders(text.as_bytes())
-}
-
-/// Writes a site into a folder, and leaves the folder's other files alone. If one file is refused, none is written.
-pub(crate) fn write_site(files: &Files, folder: &Path, inputs: &Inputs) -> Result<(), String> {
-    let kind = if folder.join(LANDMARK).is_file() {
-        Kind::SiteUpdate
-    } else {
-        Kind::New
-    };
-    let mut outputs = Vec::new();
-    for (name, bytes) in files {
-        let path = folder.join(name);
-        if !(path.is_file() && fs::read(&path).is_ok_and(|old| old == *bytes)) {
-            outputs.push((Output::claim(&path, kind, inputs)?, bytes));
-        }
-    }
-    // The landmark comes first, so that the folder counts as a site even after an interrupted build.
-    outputs.sort_by_key(|(output, _)| !output.path.ends_with(LANDMARK));
-    (outputs.iter()).try_for_each(|(output, bytes)| output.write_with_folders(bytes))
+    Output::claim(path, Kind::New, &Inputs::default())?.replace_with_folders(text.as_bytes())
 }
 
 /// The device and the inode, which all names of a file share.

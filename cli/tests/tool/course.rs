@@ -74,7 +74,7 @@ fn a_site_has_the_lecturers_chapters_and_linked_files_and_nothing_private() {
     let names = fs::read_dir(folder.join("site")).unwrap();
     let mut names: Vec<_> = names.map(|it| it.unwrap().file_name()).collect();
     names.sort();
-    let expected = "img index.html laboratory.html locks.html present.js quorum-scope.js search-index.js votes.html";
+    let expected = "img index.html laboratory.html locks.html present.js quorum-scope.checksums.txt quorum-scope.js search-index.js votes.html";
     assert_eq!(names.join(" ".as_ref()), expected);
     let read = |name: &str| fs::read_to_string(folder.join("site").join(name)).unwrap();
     assert_eq!(read("img/map.svg"), "<svg/>");

@@ -1,4 +1,4 @@
-//! No command overwrites its input, or a file of another kind than it writes.
+//! No command overwrites its input, or anything that a person has written, saved or edited.
 
 use std::any::TypeId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -171,6 +171,114 @@ fn an_output_replaces_its_own_kind_and_no_other() {
     }
 }
 
+/// The text of a sample of an earlier release.
+fn released(file: &str) -> String {
+    let samples = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/released");
+    fs::read_to_string(samples.join(file)).unwrap()
+}
+
+/// A text as Git or an editor on Windows may store it.
+fn for_windows(text: &str) -> String {
+    format!("\u{feff}{}", text.replace('\n', "\r\n"))
+}
+
+#[test]
+fn no_output_replaces_what_a_person_has_written_or_saved() {
+    let header = "quorumscope 1\nprotocol raft\nservers 3\nseed 2\n";
+    let works = [
+        released("69e80d55/questions/01-disaster.scope"),
+        released("69e80d55/runs/02-action-in-present.scope"),
+        released("69e80d55/runs/04-begun-by-hand.scope"),
+        released("69e80d55/links/02-new-example.scope"),
+        released("69e80d55/lectures/03-scenario.scope"),
+        format!("{header}\ntitle \"Week 3\"\nuntil leader\nsay \"My words\"\n"),
+        format!("{header}\nat 400ms timeout S1\nend 1s\n"),
+        format!("{header}behaviour 16\n"),
+        "{\"raft_trace\":1,\"servers\":[1,2,3]}\n".to_owned(),
+        "{\"cluster\":\"standalone\",\"op\":\"begin\",\"scenario\":\"mine\",\"step\":0}\n"
+            .to_owned(),
+        "{\"behaviour\": 16, \"figures\": {}, \"notes\": \"Mine\"}".to_owned(),
+        "run,runner,outcome\n1,Ada,won\n".to_owned(),
+        "<svg xmlns=\"http://www.w3.org/2000/svg\"></svg>".to_owned(),
+        "%PDF-1.7\nMy slides".to_owned(),
+    ];
+    for (_, line, folder) in file_outputs() {
+        for (number, text) in works.iter().enumerate() {
+            for text in [text.clone(), for_windows(text)] {
+                fs::write(folder.join(format!("work-{number}")), text).unwrap();
+                assert_refused(&folder, &format!("{line} work-{number}"));
+            }
+        }
+        symlink("work-0", folder.join("link")).unwrap();
+        assert_refused(&folder, &format!("{line} link"));
+    }
+}
+
+#[test]
+fn an_edited_output_is_kept_but_other_line_ends_are_no_edit() {
+    for (name, line, folder) in file_outputs() {
+        let line = format!("{line} out");
+        assert_writes(&folder, &line);
+        let written = fs::read_to_string(folder.join("out")).unwrap();
+        let mut edits = vec![
+            format!("{written}# My note\n"),
+            format!("# My note\n{written}"),
+        ];
+        if ["shrink:output", "serve:save"].contains(&name) {
+            let (lines, _checksum) = written.split_once(" #").unwrap_or_default();
+            edits.push(format!("{lines} # My note\n"));
+            edits.push(written.replace("\n\n", "\n\nat 0s cut S1 S2\nat 0s heal all\n"));
+        }
+        if !["check:save", "sweep:output", "fuzz:resume"].contains(&name) {
+            edits.push(written.replacen(['0', '1'], "2", 1));
+        }
+        for edited in edits {
+            assert_ne!(edited, written, "{line}");
+            fs::write(folder.join("out"), edited).unwrap();
+            assert_refused(&folder, &line);
+        }
+        fs::write(folder.join("out"), for_windows(&written)).unwrap();
+        assert_writes(&folder, &line);
+    }
+}
+
+#[test]
+fn an_output_without_a_checksum_may_be_written_again_with_the_same_content() {
+    let folder = folder("unsealed", &[("in", VIOLATION)]).join("lectures");
+    let printed = command("shrink in").current_dir(&folder).output().unwrap();
+    fs::write(folder.join("out"), printed.stdout).unwrap();
+    assert_writes(&folder, "shrink in -o out");
+}
+
+#[test]
+fn recordings_and_records_of_earlier_releases_are_renewed() {
+    let folder = folder("renewed", &[("in", SCRIPT)]).join("lectures");
+    let serve = "serve --port 0 --http-port 0 --console --save out";
+    for release in ["7384e89", "f1b7b890", "b96f713a", "b02b59e7"] {
+        let recording = released(&format!("{release}/serve/recording.scope"));
+        let (lines, _digest) = recording.rsplit_once(" digest ").unwrap();
+        let killed = format!("{lines} # The run had not stopped yet.    \n");
+        for edited in [
+            format!("{lines}\n"),
+            recording.replace(" create /", " create /my-"),
+            recording.replace("\nend ", " # My note\nend "),
+            killed.replace("\n\n", "\n\ntitle \"Mine\"\n"),
+        ] {
+            fs::write(folder.join("out"), edited).unwrap();
+            assert_refused(&folder, serve);
+        }
+        for text in [for_windows(&recording), killed] {
+            fs::write(folder.join("out"), text).unwrap();
+            assert_writes(&folder, serve);
+        }
+    }
+    for release in ["ac2cf1b", "f1b7b890", "69e80d55"] {
+        let record = released(&format!("{release}/figures.json"));
+        fs::write(folder.join("record"), record).unwrap();
+        assert_writes(&folder, "check in --save record");
+    }
+}
+
 #[test]
 fn the_standard_output_is_appended_to() {
     // `--resume` reads its file first.
@@ -242,7 +350,7 @@ fn a_site_replaces_only_an_earlier_site() {
             assert!(page.unwrap().contains(title));
         }
     }
-    for source in ["votes.md", "map.svg"] {
+    for source in ["votes.md", "map.svg", "../home/index.html"] {
         fs::remove_file(folder.join("site/index.html")).unwrap();
         symlink(
             folder.join("lectures").join(source),
@@ -250,6 +358,135 @@ fn a_site_replaces_only_an_earlier_site() {
         )
         .unwrap();
         assert_refused(&folder, &line("site"));
+    }
+}
+
+/// The file in which a site lists its checksums. Release 0.1.7 and earlier ones wrote none.
+const CHECKSUMS: &str = "quorum-scope.checksums.txt";
+
+const BUILD: &str = "course lectures --page page -o site";
+
+/// A folder with a built site, whose sources have all changed since.
+fn outdated_site(name: &str) -> PathBuf {
+    let text = chapter("Votes", "![A map](map.svg) [A demo](demo.html)");
+    let files = [
+        ("votes.md", &*text),
+        ("map.svg", "<svg/>"),
+        ("demo.html", "<p>One"),
+    ];
+    let folder = folder(name, &files);
+    assert_writes(&folder, BUILD);
+    for (file, text) in [
+        ("lectures/votes.md", &*text.replace("Votes", "Ballots")),
+        ("lectures/map.svg", "<svg></svg>"),
+        ("lectures/demo.html", "<p>Two"),
+        ("page/present.js", "a later release"),
+    ] {
+        fs::write(folder.join(file), text).unwrap();
+    }
+    folder
+}
+
+fn append(file: &Path, text: &str) {
+    fs::write(file, fs::read_to_string(file).unwrap() + text).unwrap();
+}
+
+#[test]
+fn a_site_keeps_the_pages_beside_our_script() {
+    let folder = folder("beside-script", &[("votes.md", &chapter("Votes", ""))]);
+    fs::create_dir(folder.join("site")).unwrap();
+    fs::write(folder.join("site/quorum-scope.js"), "built").unwrap();
+    let page = "<!doctype html>\n<link rel=\"stylesheet\" href=\"site.css\">\n<script type=\"module\" src=\"quorum-scope.js\"></script>";
+    for name in ["index.html", "votes.html", "present.js"] {
+        let file = folder.join("site").join(name);
+        fs::write(&file, page).unwrap();
+        assert!(assert_refused(&folder, BUILD).contains(name));
+        fs::remove_file(file).unwrap();
+    }
+    assert_writes(&folder, BUILD);
+}
+
+#[test]
+fn a_site_keeps_its_edited_files_and_names_them_all() {
+    let folder = outdated_site("edited-site");
+    let site = folder.join("site");
+    let edited = ["index.html", "map.svg", "present.js"];
+    for name in edited {
+        append(&site.join(name), "My edit");
+    }
+    let said = assert_refused(&folder, BUILD);
+    for name in edited {
+        assert!(
+            said.contains(name) && !said.contains("votes.html"),
+            "{said}"
+        );
+        fs::remove_file(site.join(name)).unwrap();
+    }
+    let page = fs::read_to_string(site.join("votes.html")).unwrap();
+    fs::write(site.join("votes.html"), for_windows(&page)).unwrap();
+    assert_writes(&folder, BUILD);
+
+    // A page that a person has added is not the site's, even if it began as a copy.
+    fs::write(site.join("locks.html"), page).unwrap();
+    fs::write(folder.join("lectures/locks.md"), chapter("Locks", "")).unwrap();
+    assert!(assert_refused(&folder, BUILD).contains("locks.html"));
+}
+
+#[test]
+fn a_chapter_may_leave_a_site_and_return_changed() {
+    let folder = outdated_site("returning-chapter");
+    let [shown, hidden] = ["lectures/votes.md", "votes.md"].map(|file| folder.join(file));
+    fs::write(folder.join("lectures/locks.md"), chapter("Locks", "")).unwrap();
+    for (from, to) in [(&shown, &hidden), (&hidden, &shown)] {
+        fs::rename(from, to).unwrap();
+        assert_writes(&folder, BUILD);
+    }
+    let checksums = fs::read_to_string(folder.join("site").join(CHECKSUMS)).unwrap();
+    assert!(!checksums.contains("votes"), "{checksums}");
+}
+
+#[test]
+fn a_site_of_an_earlier_release_is_rebuilt_and_its_files_are_copied_first() {
+    let folder = outdated_site("earlier-site");
+    let site = folder.join("site");
+    let _ = fs::remove_file(site.join(CHECKSUMS));
+    append(&site.join("votes.html"), "My edit");
+    let own = "<title>QuorumScope in my course</title>\n<link rel=\"icon\" href=\"icon.svg\">";
+    fs::write(site.join("index.html"), own).unwrap();
+    assert!(assert_refused(&folder, BUILD).contains("index.html"));
+    fs::remove_file(site.join("index.html")).unwrap();
+
+    let temporary = folder.join("temporary");
+    fs::create_dir(&temporary).unwrap();
+    let (said, code) = joined(
+        command(BUILD)
+            .current_dir(&folder)
+            .env("TMPDIR", &temporary),
+    );
+    assert!(
+        code == Some(0) && said.contains(temporary.to_str().unwrap()),
+        "{said}"
+    );
+    let copies = contents(&temporary);
+    for name in ["votes.html", "demo.html", "map.svg", "present.js"] {
+        assert!(copies.keys().any(|copy| copy.ends_with(name)), "{name}");
+    }
+    assert!(copies.values().any(|copy| copy.ends_with(b"My edit")));
+    assert!(
+        fs::read_to_string(site.join("votes.html"))
+            .unwrap()
+            .contains("Ballots")
+    );
+    assert!(!assert_writes(&folder, BUILD).contains("copied"));
+}
+
+#[test]
+fn a_written_site_serves_as_the_page_of_another() {
+    let folder = folder("site-as-page", &[("votes.md", &chapter("Votes", ""))]);
+    assert_writes(&folder, "course --page page -o dist");
+    for title in ["Votes", "Ballots"] {
+        fs::write(folder.join("lectures/votes.md"), chapter(title, "")).unwrap();
+        assert_writes(&folder, "course lectures --page dist -o site");
     }
 }
 

@@ -67,8 +67,7 @@ fn a_killed_run_leaves_a_recording_and_json_keeps_the_console_to_its_answers() {
 
     let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR"));
     std::fs::write(folder.join("talks.scope"), "set tick 1s\nsay \"Hello\"").unwrap();
-    let older = "quorumscope 1\nprotocol zab\nservers 3\nseed 1\nbehaviour 15\n".to_owned();
-    let older = older + &"older and longer\n".repeat(99);
+    let older = include_str!("../../../tests/released/b02b59e7/serve/recording.scope");
     std::fs::write(folder.join("killed.scope"), older).unwrap();
     let line = "serve talks.scope --port 0 --json --console --program B --set tick=200ms --save killed.scope";
     let mut serve = tool(line);
@@ -93,6 +92,52 @@ fn a_killed_run_leaves_a_recording_and_json_keeps_the_console_to_its_answers() {
         verdict.starts_with("Passed at ") && verdict.ends_with("Commands: 1. Failures: 0.\n"),
         "{replay:?}"
     );
+}
+
+#[test]
+fn a_killed_recording_is_renewed_unless_it_was_edited() {
+    use std::io::{BufRead, BufReader, Write};
+
+    let path = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("renewed.scope");
+    let _ = std::fs::remove_file(&path);
+    let mut serve = tool("serve --port 0 --console --save renewed.scope");
+    let serve = serve.stdin(Stdio::piped()).stdout(Stdio::piped());
+    let mut serve = serve.stderr(Stdio::null()).spawn().unwrap();
+    writeln!(serve.stdin.as_ref().unwrap(), "crash S1").unwrap();
+    let mut lines = BufReader::new(serve.stdout.take().unwrap()).lines();
+    assert!(lines.any(|line| line.unwrap() == "ok: crash S1"));
+    serve.kill().unwrap();
+    serve.wait().unwrap();
+
+    let recording = std::fs::read_to_string(&path).unwrap();
+    // A kill can also come while the last command is still a comment.
+    let torn = recording.replace("\nat ", "\n#t ");
+    for (text, code) in [
+        (recording.replace("S1", "S2"), 2),
+        (torn, 0),
+        (recording, 0),
+    ] {
+        std::fs::write(&path, &text).unwrap();
+        let output = served("--save renewed.scope", "");
+        assert_eq!(output.status.code(), Some(code), "{text}");
+    }
+}
+
+#[test]
+#[cfg(unix)]
+fn a_file_that_takes_the_recordings_place_during_the_run_is_kept() {
+    use std::io::{BufRead, BufReader};
+
+    let folder = crate::course::folder("taken", &[("mine", "title \"Mine\"")]).join("lectures");
+    let mut serve = tool("serve --port 0 --console --save run.scope");
+    let serve = serve.stdin(Stdio::piped()).stdout(Stdio::piped());
+    let mut serve = serve.current_dir(&folder).spawn().unwrap();
+    BufReader::new(serve.stdout.take().unwrap()).lines().next();
+    std::fs::rename(folder.join("mine"), folder.join("run.scope")).unwrap();
+    assert!(serve.wait().unwrap().success());
+    let read = |name| std::fs::read_to_string(folder.join(name)).unwrap();
+    assert_eq!(read("run.scope"), "title \"Mine\"");
+    assert!(read("run.scope.1").contains("\nend "));
 }
 
 #[test]

@@ -56,9 +56,11 @@ fn each_sample_is_the_trace_of_its_script_and_breaks_its_rule() {
         ("stuck", None),
     ] {
         let text = written(name, &sample(&format!("{name}.scope")));
+        // The first line may have a checksum.
+        let events = |trace: &str| trace.split_once('\n').unwrap().1.to_owned();
         assert_eq!(
-            text,
-            sample(&format!("{name}.jsonl")),
+            events(&text),
+            events(&sample(&format!("{name}.jsonl"))),
             "quorumscope run {name}.scope --trace {name}.jsonl"
         );
         let checked = tool(SAMPLES, "trace --json -", &text);

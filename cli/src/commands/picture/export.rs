@@ -33,7 +33,7 @@ pub(super) fn write(svgs: &[String], file: &Path, inputs: &Inputs) -> Result<(),
         }
     };
     let mut outputs = Vec::new();
-    for number in 0..contents.len() {
+    for (number, content) in contents.iter().enumerate() {
         let mut path = file.to_owned();
         if contents.len() > 1 {
             path.set_file_name(format!(
@@ -42,7 +42,7 @@ pub(super) fn write(svgs: &[String], file: &Path, inputs: &Inputs) -> Result<(),
             ));
             path.add_extension(&*ending);
         }
-        outputs.push(Output::claim(&path, Kind::Picture, inputs)?);
+        outputs.push(Output::claim_for(content, &path, Kind::Picture, inputs)?);
     }
     for (output, bytes) in outputs.iter().zip(&contents) {
         output.write(bytes)?;

@@ -15,7 +15,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use quorumscope_core::ids::ClientId;
 use quorumscope_core::script::Setting;
 use quorumscope_core::server::Protocol;
-use quorumscope_gateway::{Gateway, Handle, Notice, Options, Plan, PlanError};
+use quorumscope_gateway::{Gateway, Handle, Notice, Options, Plan, PlanError, sealed_recording};
 
 use serde_json::{Map, json};
 
@@ -131,11 +131,12 @@ pub(crate) fn serve(task: &Serve) -> Result<Verdict, String> {
     });
     let outcome = outcome.map_err(|error| error.to_string())?;
     if let Some(save) = &save {
-        let path = save.path();
+        let mut path = save.path().to_owned();
         // Another process may have deleted or replaced the file during the run.
-        let is_intact = || fs::read(path).is_ok_and(|saved| saved == outcome.recording.as_bytes());
-        if !(outcome.is_saved && is_intact()) {
-            save.write(&outcome.recording)
+        let sealed = sealed_recording(&outcome.recording);
+        if !(outcome.is_saved && fs::read(&path).is_ok_and(|saved| saved == sealed.as_bytes())) {
+            path = save
+                .write_or_number(&outcome.recording)
                 .map_err(|error| cannot_save(&error))?;
         }
         task.tell(&format!("Saved the recording to {}", path.display()));

@@ -75,11 +75,14 @@ fn a_course_folder_builds() {
 #[test]
 fn a_figure_of_the_course_becomes_slides() {
     for (output, written, kind) in [("s.pdf", "s.pdf", "PDF"), ("s.png", "s-1.png", "PNG")] {
-        let _ = fs::remove_file(scratch(written));
+        let folder = crate::course::folder("f1b7b890-slides", &[]);
         let line = "picture course/1-tills.md --figure tills --steps -o";
-        let (code, _, err) = V0_1_2.call(line, Some(&scratch(output)));
+        let (code, _, err) = V0_1_2.call(line, Some(&folder.join(output)));
         assert_eq!(code, 0, "{err}");
-        assert_eq!(&fs::read(scratch(written)).unwrap()[1..4], kind.as_bytes());
+        assert_eq!(
+            &fs::read(folder.join(written)).unwrap()[1..4],
+            kind.as_bytes()
+        );
     }
 }
 
