@@ -157,8 +157,7 @@ fn with_advice(mut error: clap::Error) -> clap::Error {
         return error;
     }
     error.remove(ContextKind::Suggested);
-    if matches!(option, "protocol" | "seed" | "servers")
-        && matches!(&*command, "check" | "laboratory" | "shrink")
+    if matches!(option, "protocol" | "seed" | "servers") && matches!(&*command, "check" | "shrink")
     {
         let tip = format!(
             "write the line `{option} …` in the script, or use `quorumscope run FILE --{option} … --verdict`"

@@ -10,6 +10,12 @@ use crate::source::{Source, locate};
 pub(super) struct ScriptArgs {
     /// The script: a file, a link, a scenario such as leader-crash, or - for the standard input.
     pub(super) file: String,
+    #[command(flatten)]
+    header: HeaderArgs,
+}
+
+#[derive(clap::Args, Clone, Copy, Debug)]
+pub(super) struct HeaderArgs {
     /// Use this seed instead of the script's.
     #[arg(long, value_name = "N")]
     seed: Option<u64>,
@@ -23,13 +29,24 @@ pub(super) struct ScriptArgs {
 
 impl ScriptArgs {
     pub(super) fn read(&self) -> Result<Source, String> {
+        self.header.read(&self.file)
+    }
+}
+
+impl HeaderArgs {
+    /// The options as lines of a header.
+    pub(super) fn lines(self) -> Vec<String> {
         let lines = [
             self.protocol.map(|protocol| format!("protocol {protocol}")),
             self.servers.map(|count| format!("servers {count}")),
             self.seed.map(|seed| format!("seed {seed}")),
         ];
-        let lines: Vec<_> = lines.into_iter().flatten().collect();
-        let name = &self.file;
+        lines.into_iter().flatten().collect()
+    }
+
+    /// Reads the script that `name` stands for, and gives it these header lines.
+    pub(super) fn read(self, name: &str) -> Result<Source, String> {
+        let lines = self.lines();
         if !lines.is_empty() && !locate::is_file(name) && locate::scenario(name).is_some() {
             let twin = (self.protocol.map(|protocol| format!("{protocol}-{name}")))
                 .filter(|twin| locate::scenario(twin).is_some())
@@ -39,6 +56,6 @@ impl ScriptArgs {
                 twin.unwrap_or_default()
             ));
         }
-        Ok(Source::read(&self.file)?.with_header(&lines))
+        Ok(Source::read(name)?.with_header(&lines))
     }
 }

@@ -70,8 +70,13 @@ fn hint(argument: &str) -> String {
         return String::new();
     }
     let stem = Path::new(argument).file_stem().unwrap_or_default();
-    let names = scenarios().map(|(name, _)| name.to_owned());
-    match nearest(&stem.to_string_lossy(), names) {
+    let names = || scenarios().map(|(name, _)| name.to_owned());
+    let words = format!("-{}-", stem.display());
+    let containing = || {
+        let longer = names().filter(|name| format!("-{name}-").contains(&words));
+        longer.min_by_key(String::len).filter(|_| stem == argument)
+    };
+    match nearest(&stem.to_string_lossy(), names()).or_else(containing) {
         Some(name) => format!(". Did you mean the built-in scenario `{name}`?"),
         None if stem == argument => {
             ". `quorumscope scenarios` lists the built-in scenarios.".to_owned()
@@ -80,8 +85,16 @@ fn hint(argument: &str) -> String {
     }
 }
 
+/// A link without what a mail or a sentence puts around it: angle brackets, punctuation and line breaks.
+pub(crate) fn bare_link(pasted: &str) -> String {
+    let link: String = pasted.lines().map(str::trim).collect();
+    let link = link.trim_start_matches('<');
+    link.trim_end_matches(['>', '.', ',', ';', ')']).to_owned()
+}
+
 /// The script that a link, or the part of it after `#run=`, holds.
 pub(crate) fn script_of(url: &str) -> Result<String, String> {
+    let url = &*bare_link(url);
     let code = match url.split_once('#') {
         Some((_, fragment)) => fragment
             .split('&')

@@ -13,6 +13,9 @@ use quorumscope_core::script::{self, Errors, Script, Step};
 pub(crate) use decode::{Decoded, MAX_FILE_BYTES, ReadError};
 pub(crate) use locate::read;
 
+/// The start of the last line of a run that the laboratory has saved as a file.
+const BRANCHES: &str = "# All branches, for the laboratory:";
+
 /// A script that was read, with the name under which errors speak of it.
 pub(crate) struct Source {
     pub(crate) name: String,
@@ -66,7 +69,12 @@ impl Source {
             return self;
         }
         let (text, lines) = amend(&self.text, overrides, &[]);
-        let amended = Self::new(&self.name, without_digest(&text));
+        // Like the digest, the branches of a saved run hold only for their own header.
+        let text = without_digest(&text);
+        let kept = text
+            .split_inclusive('\n')
+            .filter(|line| !line.starts_with(BRANCHES));
+        let amended = Self::new(&self.name, kept.collect());
         match (&self.script, &amended.script) {
             (Ok(old), Ok(new)) if old.header == new.header => self,
             _ => Self {

@@ -4,6 +4,10 @@ use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::path::Path;
+use std::process::Command;
+use std::sync::mpsc;
+use std::thread;
+use std::time::Duration;
 
 use crate::course::{Running, folder};
 use crate::process::{command, joined, output, start};
@@ -18,12 +22,24 @@ pub(crate) struct Opened {
 
 impl Opened {
     pub(crate) fn new(folder: &Path, argument: &str, input: &str) -> Self {
-        let mut command = command(&format!("laboratory {argument} --port 0 --page page"));
-        command.current_dir(folder).env("BROWSER", "echo");
-        let mut server = Running(start(&mut command, input));
+        let mut command = command(&format!("laboratory {argument}"));
+        Self::by(command.env("BROWSER", "echo"), folder, input)
+    }
+
+    fn by(command: &mut Command, folder: &Path, input: &str) -> Self {
+        command.args(["--port", "0", "--page", "page"]);
+        let mut server = Running(start(command.current_dir(folder), input));
         let mut lines = BufReader::new(server.0.stdout.take().unwrap()).lines();
-        let address = lines.find_map(|line| Some(line.ok()?.strip_prefix("http://")?.to_owned()));
-        let address = address.unwrap_or_else(|| panic!("`{argument}` opens no browser"));
+        // If the browser does not start, the server goes on, and the output never ends.
+        let (sender, receiver) = mpsc::channel();
+        thread::spawn(move || {
+            sender.send(lines.find_map(|line| Some(line.ok()?.strip_prefix("http://")?.to_owned())))
+        });
+        let address = receiver
+            .recv_timeout(Duration::from_secs(60))
+            .ok()
+            .flatten();
+        let address = address.unwrap_or_else(|| panic!("{command:?} opens no browser"));
         let (host, parameters) = address.split_once("/laboratory.html").unwrap();
         Self {
             _server: server,
@@ -84,11 +100,88 @@ fn a_script_is_served_as_plain_text_and_follows_its_file() {
 }
 
 #[test]
+fn flags_change_the_header_as_they_do_for_run() {
+    let saved = "servers 3\nseed 2\nend 1s digest 0123456789abcdef\n# All branches, for the laboratory: abc\n";
+    let folder = folder("laboratory-flags", &[("saved.scope", saved)]);
+    for (arguments, parameters) in [
+        (
+            "--seed 7 --protocol zab --servers 3",
+            "?protocol=zab&servers=3&seed=7",
+        ),
+        ("watch --seed 7", "?scenario=watch&seed=7"),
+        (
+            "https://a.example/?seed=2&speed=2 --seed 7",
+            "?speed=2&seed=7",
+        ),
+    ] {
+        assert_eq!(Opened::new(&folder, arguments, "").parameters, parameters);
+    }
+    let script = |arguments: &str, input| Opened::new(&folder, arguments, input).script();
+    assert_eq!(script("lectures/saved.scope --seed 2", ""), saved);
+    assert_eq!(
+        script("lectures/saved.scope --seed 7", ""),
+        "servers 3\nseed 7\nend 1s\n"
+    );
+    assert_eq!(
+        script("- --servers 7", "crash S7\n"),
+        "servers 7\ncrash S7\n"
+    );
+
+    let link = |flags| output(&mut command(&format!("link - --page x {flags}")), saved).out;
+    let arguments = format!(
+        "{}&at=1s --seed 7",
+        link("").trim().replace("x#", "x?seed=3#")
+    );
+    let opened = Opened::new(&folder, &arguments, "");
+    assert_eq!(
+        format!("x{}", opened.parameters),
+        link("--seed 7").replace('\n', "&at=1s")
+    );
+
+    fs::write(folder.join("edited"), "servers 3\n").unwrap();
+    let opened = Opened::new(&folder, "edited --seed 7", "");
+    fs::write(folder.join("edited"), "servers 4\n").unwrap();
+    assert_eq!(opened.script(), "seed 7\nservers 4\n");
+}
+
+#[test]
+fn a_link_may_come_with_the_brackets_and_line_breaks_of_a_mail() {
+    let folder = folder("laboratory-pasted", &[]);
+    let link = output(
+        &mut command("link - --page https://a.example/"),
+        "servers 3\n",
+    )
+    .out;
+    let link = link.trim();
+    let (start, end) = link.split_at(link.len() - 4);
+    for pasted in [
+        format!("{link}\n"),
+        format!(" {link}\r\n"),
+        format!("<{link}>"),
+        format!("<{start}\r\n{end}>.\n"),
+    ] {
+        let mut laboratory = command("laboratory");
+        laboratory.arg(&pasted).env("BROWSER", "echo");
+        let opened = Opened::by(&mut laboratory, &folder, "");
+        assert_eq!(format!("https://a.example/{}", opened.parameters), link);
+        assert_eq!(
+            output(command("unlink").arg(&pasted), "").out,
+            "servers 3\n"
+        );
+    }
+    let opened = Opened::new(&folder, "<https://a.example/?scenario=watch>", "");
+    assert_eq!(opened.parameters, "?scenario=watch");
+}
+
+#[test]
 fn a_run_that_cannot_be_opened_is_refused_before_a_browser_starts() {
     let folder = folder("laboratory-wrong", &[("a.scope", "seed 1\nsevers 3\n")]);
     for (argument, words) in [
         ("lectures/a.scope", "lectures/a.scope:2:1: "),
         ("leader-crsh", "the built-in scenario `leader-crash`"),
+        ("figure-8", "the built-in scenario `given-figure-8`"),
+        ("- --protocol raft --servers 0", "--servers"),
+        ("figure-7 --servers 2", "figure-7:"),
         ("xyzzy", "`quorumscope scenarios` lists"),
         ("https://a.example/", "holds no script"),
         ("https://a.example/?src=a.scope&seed=2", "holds no script"),
@@ -97,6 +190,23 @@ fn a_run_that_cannot_be_opened_is_refused_before_a_browser_starts() {
         let mut command = command(&format!("laboratory {argument} --port 0 --page page"));
         let (said, code) = joined(command.current_dir(&folder).env("BROWSER", "echo"));
         assert!(code == Some(2) && said.contains(words), "{said}");
+    }
+}
+
+#[test]
+#[cfg(unix)]
+fn the_browser_may_have_options_and_spaces_in_its_path() {
+    let folder = folder("laboratory-browser", &[]);
+    std::os::unix::fs::symlink("/bin/echo", folder.join("My Browser")).unwrap();
+    for browser in [
+        "env -u 'NO SUCH' echo",
+        "./My Browser",
+        "\"./My Browser\" %s",
+    ] {
+        let mut laboratory = command("laboratory watch");
+        laboratory.env("BROWSER", browser);
+        let opened = Opened::by(&mut laboratory, &folder, "");
+        assert_eq!(opened.parameters, "?scenario=watch");
     }
 }
 
