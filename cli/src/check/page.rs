@@ -20,7 +20,7 @@ use crate::source::{Decoded, MAX_FILE_BYTES};
 /// What was found on a page.
 pub(super) struct Checked {
     pub(super) mistakes: Vec<Mistake>,
-    /// Which figures are recordings of other releases.
+    /// Which figures and questions come from other releases, and may run differently now.
     pub(super) notices: Vec<Mistake>,
     /// Warnings, and which answers are right.
     pub(super) notes: Vec<Mistake>,
@@ -107,6 +107,8 @@ pub(super) fn check(
         runs.push(figure::run(figure, folder, &mut mistakes, &mut remarks));
     }
     let mut judged = judge_questions(&document, &runs, &mut mistakes);
+    let notices = judged.iter().filter_map(|(_, judged)| judged.notice());
+    remarks.notices.extend(notices);
     let notes = judged.iter().flat_map(|(_, judged)| judged.notes());
     remarks.warnings.extend(command_warnings(&document, &runs));
     remarks.warnings.extend(cancelling_tasks(&document, &runs));
