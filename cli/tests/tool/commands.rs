@@ -526,7 +526,7 @@ fn a_picture_is_drawn_of_the_moment_that_is_asked_for() {
 fn a_tool_that_cannot_draw_says_how_to_get_one_that_can() {
     let run = tool(&["picture", SCENARIO], "");
     assert_eq!(run.code, 2);
-    assert!(run.err.contains("--features picture"), "{}", run.err);
+    assert!(run.err.contains("--features page,picture"), "{}", run.err);
 }
 
 #[test]

@@ -9,6 +9,7 @@ use std::sync::{Mutex, PoisonError};
 use quorumscope_gateway::control::Server;
 use quorumscope_site::{self as site, Contents, Files, Picture, Wanted};
 
+use super::picture::GET_PICTURES;
 use super::{browser, check};
 use crate::built_page::{self, Page};
 use crate::check::check_folder;
@@ -56,7 +57,7 @@ pub(crate) fn course(task: &Course) -> Result<Verdict, String> {
         });
         if !cfg!(feature = "picture") {
             eprintln!(
-                "This build cannot draw, so figures get no still pictures for paper. Build it with `--features picture`."
+                "This build cannot draw, so figures get no still pictures for paper. {GET_PICTURES}"
             );
         }
     }

@@ -13,6 +13,10 @@ mod export;
 
 use crate::Verdict;
 
+/// The advice of a tool that cannot draw. An installation with `picture` alone would lose the page.
+pub(super) const GET_PICTURES: &str =
+    "Install it again with `--features page,picture`, or add `--features picture` to `cargo run`.";
+
 #[derive(clap::Args, Debug)]
 #[cfg_attr(not(feature = "picture"), allow(dead_code, reason = "nothing draws"))]
 pub(crate) struct Picture {
@@ -53,9 +57,9 @@ pub(crate) struct Picture {
 
 #[cfg(not(feature = "picture"))]
 pub(crate) fn picture(_: &Picture) -> Verdict {
-    super::print_failure(
-        "This build of quorumscope cannot draw. Build it with `--features picture`.",
-    );
+    super::print_failure(&format!(
+        "This build of quorumscope cannot draw. {GET_PICTURES}"
+    ));
     Verdict::Unusable
 }
 
