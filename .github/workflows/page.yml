@@ -46,6 +46,13 @@ jobs:
       - uses: actions/checkout@v5
       - run: cargo xtask test --only controller --only doc --only etcd --only java --only go --only wasm --only windows --only hosts
 
+  install:
+    if: github.event.pull_request.head.repo.full_name != github.repository
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v5
+      - run: cargo xtask test --only install
+
   semver:
     if: github.event.pull_request.head.repo.full_name != github.repository
     runs-on: ubuntu-24.04
@@ -71,7 +78,7 @@ jobs:
   # Users keep a release for a whole course, so it waits for every check.
   release:
     if: github.ref_type == 'tag'
-    needs: [test, searches, slow, semver, trunk, program]
+    needs: [test, searches, slow, install, semver, trunk, program]
     runs-on: ubuntu-24.04
     permissions:
       contents: write

@@ -50,7 +50,6 @@ fn build() -> io::Result<()> {
     let outer = [
         "CARGO_BUILD_TARGET",
         "CARGO_CFG_",
-        "CARGO_ENCODED_RUSTFLAGS",
         "CARGO_FEATURE_",
         "RUSTC_WORKSPACE_WRAPPER",
     ];
@@ -59,6 +58,9 @@ fn build() -> io::Result<()> {
             cargo.env_remove(name);
         }
     }
+    // Without this variable, Cargo would take the flags of the user's settings, and a flag for the native linker breaks
+    // the linker of WebAssembly.
+    cargo.env("CARGO_ENCODED_RUSTFLAGS", "");
     // The Cargo that runs this script has locked its own folders, which the user's settings may name.
     let folder = Path::new(&variable("OUT_DIR")?).join("target");
     cargo.env("CARGO_TARGET_DIR", &folder);

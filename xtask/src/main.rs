@@ -7,6 +7,7 @@ mod browser;
 mod build;
 mod clients;
 mod hosts;
+mod install;
 mod notices;
 // With a test in `tests/`, Cargo would rebuild this program while it runs, and Windows refuses that.
 #[cfg(test)]
@@ -34,7 +35,8 @@ cargo xtask package             build the page, and pack it: an archive for any 
 cargo xtask program [--quick]   pack only the program, with the published page; --quick: a debug build around dist/
                                 --target TRIPLE: for another system than this one
 cargo xtask test [--all]        run the checks: format scripts lint native kazoo page browser
-                                --all: also the slow ones: package published doc etcd java go wasm windows hosts searches
+                                --all: also the slow ones: controller package published doc etcd java go wasm windows hosts
+                                install searches
                                 --resume: leave out the steps that have passed since a file last changed
 cargo xtask test --only STEP    run only STEP (may be given more than once); the step semver runs only this way
 cargo xtask trunk               check in a browser that `trunk serve` works, with two versions of Trunk that it installs

@@ -4,7 +4,7 @@ mod progress;
 mod report;
 mod searches;
 
-use crate::{apt, browser, build, clients, hosts, scripts, semver};
+use crate::{apt, browser, build, clients, hosts, install, scripts, semver};
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use progress::Progress;
 use report::{Outcome, Tests, summarise};
@@ -51,7 +51,7 @@ enum Tier {
     OnRequest,
 }
 
-const STEPS: [Step; 20] = [
+const STEPS: [Step; 21] = [
     Step {
         name: "format",
         holds: "rustfmt has nothing to change",
@@ -175,6 +175,12 @@ const STEPS: [Step; 20] = [
         holds: "the recipes for course sites, other browsers, accessibility",
         tier: Tier::Slow,
         check: Check::Call(in_hosts),
+    },
+    Step {
+        name: "install",
+        holds: "the README's `cargo install` works without Node.js, and the installed tool serves the laboratory",
+        tier: Tier::Slow,
+        check: Check::Call(|_| install::check()),
     },
     Step {
         name: "searches/seeds",
