@@ -83,6 +83,7 @@ fn a_page_written_for_the_released_api_works() {
         ("b96f713a", 4),
         ("b02b59e7", 5),
         ("416c1da8", 13),
+        ("69e80d55", 5),
     ] {
         let page = read(&format!("{release}/callers/api.html"));
         let site = Site::dist_below("", &[("/api.html", &page)]);

@@ -35,6 +35,11 @@ fn assert_run_opens(page: &Page, run: &str) {
         let shown = "[...$$('.choices button').entries()].find(([, choice]) => choice.matches('.wrong'))?.[0] ?? null";
         assert_eq!(page.eval(shown), *chosen, "{run}");
     }
+    match state.get("guide") {
+        Some(Value::String(example)) => page.reads(".example", example),
+        Some(_) => assert_eq!(page.eval("$$('.example').length"), 0, "{run}"),
+        None => {}
+    }
     if let Some(pane) = state["pane"].as_str() {
         assert_eq!(page.text(".lower [aria-selected=true]"), pane, "{run}");
     }

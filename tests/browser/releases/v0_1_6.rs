@@ -31,6 +31,10 @@ pub(super) fn assert_laboratory(page: &Browser, sample: &str, state: &Value) {
     };
     let shown = page.eval("$('[data-variant]')?.dataset.variant ?? null");
     assert_eq!(shown, *variant, "{sample}");
+    if let Some(rules) = state.get("rules_off") {
+        let shown = page.eval("$$('[data-rule-off]').map(rule => rule.dataset.ruleOff)");
+        assert_eq!(shown, *rules, "{sample}");
+    }
     if let Some(name) = state["view"].as_str() {
         page.see(&format!("[data-view={name}][aria-pressed=true]"));
     }
@@ -38,6 +42,8 @@ pub(super) fn assert_laboratory(page: &Browser, sample: &str, state: &Value) {
     if let Some(stalled) = cluster.get("stalled") {
         let count = view(page)["stalled"].as_array().map_or(0, Vec::len);
         assert_eq!(json!(count), *stalled, "{sample}");
+    }
+    if cluster.get("undecided").is_some() {
         let undecided =
             "($('quorum-scope').view().undecided ?? []).map(one => [one.invariant, one.reason])";
         assert_eq!(page.eval(undecided), cluster["undecided"], "{sample}");
