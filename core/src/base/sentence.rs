@@ -178,11 +178,10 @@ impl Part {
                     None
                 }
                 (Some(letter), "") => ClientId::from_letter(letter).map(Self::Client),
-                (Some('S'), number) => number
-                    .parse()
-                    .ok()
-                    .filter(|number| *number > 0)
-                    .map(|number| Self::Server(ServerId::new(number))),
+                // A server prints its number without leading zeros, which would change an author's "S007".
+                (Some('S'), number) if !number.starts_with('0') => {
+                    number.parse().ok().map(ServerId::new).map(Self::Server)
+                }
                 _ => None,
             };
             let rest = if name.is_some() {
