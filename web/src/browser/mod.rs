@@ -12,6 +12,7 @@ pub mod picture;
     allow(dead_code, reason = "figures keep no runs")
 )]
 pub(crate) mod storage;
+pub(crate) mod zoom;
 
 #[cfg(test)]
 pub(crate) use fake::{Date, Math, clock};

@@ -7,6 +7,8 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Blob, BlobPropertyBag, Element, HtmlAnchorElement, Node, Url, XmlSerializer};
 use yew::NodeRef;
 
+use super::zoom::window_rect;
+
 /// The properties that give the drawing its look.
 const LOOK: [&str; 17] = [
     "display",
@@ -175,9 +177,9 @@ fn simplify(source: &Element, copy: &Element, is_centred: bool) -> Result<(), Js
     };
     let set = |name, value: f64| copy.set_attribute(name, &num(value).to_string());
     if let Some(length) = source.get_attribute("textLength") {
-        let fitted = source.get_bounding_client_rect().width();
+        let fitted = window_rect(source).width();
         source.remove_attribute("textLength")?;
-        let natural = source.get_bounding_client_rect().width();
+        let natural = window_rect(source).width();
         source.set_attribute("textLength", &length)?;
         if natural > fitted {
             set("font-size", get("font-size") * fitted / natural)?;

@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use super::offer;
 use crate::browser::focus::{focused_within, rove};
+use crate::browser::zoom::window_rect;
 use crate::menus::offers::Offer;
 use crate::menus::operators::MEMBERS;
 use crate::pictures::ring::focus;
@@ -160,10 +161,7 @@ fn keep_inside(list: &HtmlElement, menu: &Menu) {
     let Some(element) = list.offset_parent() else {
         return;
     };
-    let (size, space) = (
-        list.get_bounding_client_rect(),
-        element.get_bounding_client_rect(),
-    );
+    let (size, space) = (window_rect(list), window_rect(&element));
     let x = (menu.x - space.left())
         .min(space.width() - size.width() - EDGE)
         .max(EDGE);

@@ -15,6 +15,7 @@ use yew::prelude::*;
 use super::parts::{clock, tone_class, touches, typed};
 use super::runs::Controls;
 use super::steps::steps;
+use crate::browser::zoom::window_rect;
 use crate::fixed::Fixed;
 use crate::state::action::{Action, Request};
 use crate::state::desk::Filter;
@@ -294,7 +295,7 @@ pub(super) fn warning(episode: &Episode) -> Html {
 /// How far below the window's upper edge something is.
 fn top(node: &NodeRef) -> Option<f64> {
     let row = node.cast::<Element>()?;
-    Some(row.get_bounding_client_rect().top())
+    Some(window_rect(&row).top())
 }
 
 const fn weight(weight: Weight) -> &'static str {

@@ -9,6 +9,7 @@ use yew::prelude::*;
 
 use super::parts::clock;
 use super::time_axis::{Axis, length_in_words};
+use crate::browser::zoom::window_rect;
 use crate::fixed::Fixed;
 use crate::pictures::ring::term_class;
 use crate::state::action::Action;
@@ -56,7 +57,7 @@ pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
             if event.button() == 0 {
                 let bar: HtmlElement = event.target_unchecked_into();
                 let _ = bar.set_pointer_capture(event.pointer_id());
-                held.set(Some((axis.clone(), bar.get_bounding_client_rect().width())));
+                held.set(Some((axis.clone(), window_rect(&bar).width())));
                 seek.emit(event);
             }
         }
@@ -115,7 +116,7 @@ fn millis(time: Time) -> String {
 /// event's target tells which tape it is.
 fn place(event: &PointerEvent) -> f64 {
     let bar: HtmlElement = event.target_unchecked_into();
-    let edges = bar.get_bounding_client_rect();
+    let edges = window_rect(&bar);
     100.0 * (f64::from(event.client_x()) - edges.left()) / edges.width().max(1.0)
 }
 

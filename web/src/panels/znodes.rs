@@ -8,6 +8,7 @@ use quorumscope_core::view::{About, Difference, ToldView, View, WatchView, Znode
 use yew::prelude::*;
 
 use super::parts::badge;
+use crate::browser::zoom::window_rect;
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
 use crate::inspector::watches::server_of;
@@ -92,9 +93,7 @@ fn row(props: &ZnodesProps, znode: &ZnodeView, first: bool) -> Html {
             let (mut x, mut y) = (f64::from(event.client_x()), f64::from(event.client_y()));
             // A click by keyboard has no position.
             if event.client_x() == 0 && event.client_y() == 0 {
-                let row = event
-                    .target_unchecked_into::<web_sys::Element>()
-                    .get_bounding_client_rect();
+                let row = window_rect(&event.target_unchecked_into());
                 (x, y) = (row.left(), row.bottom());
             }
             on.emit(Action::Intent(Intent::Menu {

@@ -5,10 +5,10 @@ use std::rc::Rc;
 use quorumscope_core::ids::Endpoint;
 use quorumscope_core::scene::{Cell, Table};
 use quorumscope_core::view::About;
-use web_sys::Element;
 use yew::prelude::*;
 
 use super::ring::tone_class;
+use crate::browser::zoom::window_rect;
 use crate::input::intent::{Intent, Target};
 
 /// Properties of [`Board`].
@@ -91,9 +91,7 @@ fn button(about: Endpoint, text: &str, on: &Callback<Intent>) -> Html {
         Endpoint::Client(id) => Target::Client(id),
     };
     let onclick = on.reform(move |event: MouseEvent| {
-        let place = event
-            .target_unchecked_into::<Element>()
-            .get_bounding_client_rect();
+        let place = window_rect(&event.target_unchecked_into());
         let (target, x, y) = (target(), place.left(), place.bottom());
         Intent::Menu { target, x, y }
     });

@@ -2,13 +2,13 @@
 
 use quorumscope_core::view::About;
 use wasm_bindgen::JsValue;
-use web_sys::Element;
 use yew::prelude::*;
 
 use super::geometry::Size;
 use super::number::num;
 pub(crate) use super::shapes::{curve, label, path, rect, title, translate};
 use super::size::use_size;
+use crate::browser::zoom::window_rect;
 use crate::input::intent::{Intent, Target};
 
 /// The size of a picture that was never laid out.
@@ -83,9 +83,7 @@ pub(crate) fn shape_button(
     let onkeydown = move |event: KeyboardEvent| {
         if matches!(event.key().as_str(), "Enter" | " ") {
             event.prevent_default();
-            let place = event
-                .target_unchecked_into::<Element>()
-                .get_bounding_client_rect();
+            let place = window_rect(&event.target_unchecked_into());
             press.emit((place.left(), place.bottom()));
         }
     };

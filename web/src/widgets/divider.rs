@@ -5,6 +5,7 @@ use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 use crate::browser::storage::Store;
+use crate::browser::zoom::window_rect;
 use crate::svg::maths;
 use crate::svg::number::num;
 
@@ -50,7 +51,7 @@ impl Split {
 
     /// The size of an element across the divider, in the pixels of the pointer.
     fn extent(self, element: &Element) -> f64 {
-        let place = element.get_bounding_client_rect();
+        let place = window_rect(element);
         if self.is_above {
             place.height()
         } else {

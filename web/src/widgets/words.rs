@@ -7,6 +7,7 @@ use quorumscope_core::view::{Piece, Reader, is_unambiguous, meaning_of};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
+use crate::browser::zoom::window_rect;
 use crate::svg::number::num;
 
 /// Room that is kept between an explanation and its word, and the edges of the window, in pixels.
@@ -209,10 +210,7 @@ fn place(tip: &HtmlElement) {
         return;
     };
     // What it is placed against differs between browsers, so its own place tells.
-    let (word, own) = (
-        word.get_bounding_client_rect(),
-        tip.get_bounding_client_rect(),
-    );
+    let (word, own) = (window_rect(&word), window_rect(tip));
     let window = crate::browser::frames::window();
     let width = window.inner_width().ok().and_then(|width| width.as_f64());
     let most = width.unwrap_or(own.right()) - own.width() - GAP;

@@ -1,10 +1,9 @@
 //! How large an element is, as the browser lays it out.
 
 use gloo_timers::callback::Timeout;
-use js_sys::Array;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
-use web_sys::{Element, ResizeObserver, ResizeObserverEntry};
+use web_sys::{Element, ResizeObserver};
 use yew::prelude::*;
 
 use super::geometry::Size;
@@ -22,10 +21,7 @@ pub fn use_size(host: &NodeRef, unseen: Size) -> Option<Size> {
     let setter = size.setter();
     use_effect_with(host.clone(), move |host| {
         let element = host.cast::<Element>();
-        let first = element.as_ref().and_then(|element| {
-            let place = element.get_bounding_client_rect();
-            laid_out(place.width(), place.height())
-        });
+        let first = element.as_ref().and_then(content_size);
         setter.set(Some(first.unwrap_or(unseen)));
         let watch = element.and_then(|element| watch(&element, setter));
         move || {
@@ -37,9 +33,23 @@ pub fn use_size(host: &NodeRef, unseen: Size) -> Option<Size> {
     *size
 }
 
-/// A size in whole pixels; none when there is nothing to see.
-fn laid_out(width: f64, height: f64) -> Option<Size> {
-    let (width, height) = (width.floor(), height.floor());
+/// The size of an element's content, in the whole pixels in which it is laid out. A hidden element has none.
+///
+/// A rectangle or an observer's `contentRect` would depend on CSS `zoom`, and differently in each browser.
+fn content_size(element: &Element) -> Option<Size> {
+    let style = web_sys::window()?.get_computed_style(element).ok()??;
+    let pixels = |name: &str| {
+        let value = style.get_property_value(name).unwrap_or_default();
+        js_sys::parse_float(&value)
+    };
+    // The client size is rounded to the nearest pixel, and a picture that is a fraction too large would get a scroll bar.
+    let inner = |client: i32, [size, before, after]: [&str; 3]| {
+        (f64::from(client).min(pixels(size)) - pixels(before) - pixels(after)).floor()
+    };
+    let across = ["width", "padding-left", "padding-right"];
+    let down = ["height", "padding-top", "padding-bottom"];
+    let width = inner(element.client_width(), across);
+    let height = inner(element.client_height(), down);
     (width > 0.0 && height > 0.0).then_some(Size { width, height })
 }
 
@@ -60,19 +70,16 @@ pub fn use_resizing(size: Size) -> bool {
     *settled != size
 }
 
-type Report = Closure<dyn Fn(Array)>;
+type Report = Closure<dyn Fn()>;
 
 /// Reports the size of `element` to `setter` until the observer is disconnected.
 fn watch(
     element: &Element,
     setter: UseStateSetter<Option<Size>>,
 ) -> Option<(ResizeObserver, Report)> {
-    let report = Report::new(move |entries: Array| {
-        let Ok(entry) = entries.get(0).dyn_into::<ResizeObserverEntry>() else {
-            return;
-        };
-        let rect = entry.content_rect();
-        if let Some(size) = laid_out(rect.width(), rect.height()) {
+    let watched = element.clone();
+    let report = Report::new(move || {
+        if let Some(size) = content_size(&watched) {
             setter.set(Some(size));
         }
     });

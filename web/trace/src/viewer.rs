@@ -75,6 +75,7 @@ pub(crate) fn Viewer(props: &Props) -> Html {
 }
 
 /// Scrolls the list to the present row, and leaves the page where it is.
+#[expect(clippy::disallowed_methods, reason = "this page has no CSS zoom")]
 fn reveal_present(list: &NodeRef) -> Option<()> {
     let list = list.cast::<HtmlElement>()?;
     let row = list
@@ -88,6 +89,7 @@ fn reveal_present(list: &NodeRef) -> Option<()> {
 }
 
 /// Scrolls the page until the controls, which stick to its lower edge, no longer cover the present row.
+#[expect(clippy::disallowed_methods, reason = "this page has no CSS zoom")]
 fn uncover_present(list: &NodeRef) -> Option<()> {
     let viewer = list.cast::<HtmlElement>()?.closest("main").ok()??;
     let area = |selector| {

@@ -5,6 +5,7 @@ use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 use crate::browser::focus::focused_within;
+use crate::browser::zoom::window_rect;
 use crate::pictures::ring::focus;
 use crate::svg::number::num;
 
@@ -109,13 +110,12 @@ pub(super) fn place_bar(panel: &Element) -> Option<()> {
     );
     let column = bar.parent_element()?;
     let list = find(&column, ".tree").unwrap_or_else(|| column.clone());
-    let [frame, column, list, own] =
-        [&bar.offset_parent()?, &column, &list, &bar].map(Element::get_bounding_client_rect);
-    let node = node.map(|node| node.get_bounding_client_rect());
+    let [frame, column, list, own] = [&bar.offset_parent()?, &column, &list, &bar].map(window_rect);
+    let node = node.map(|node| window_rect(&node));
     let node = node.filter(|node| node.bottom() > list.top() && node.top() < list.bottom());
     // On a phone, the list scrolls behind the dock.
     let dock = find(&panel.closest(".qs").ok()??, ".dock")?;
-    let bottom = column.bottom().min(dock.get_bounding_client_rect().top());
+    let bottom = column.bottom().min(window_rect(&dock).top());
     let style = node.map_or("visibility:hidden".to_owned(), |node| {
         let fits_below = node.bottom() + own.height() <= bottom;
         let top = if fits_below {

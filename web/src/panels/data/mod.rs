@@ -17,6 +17,7 @@ use yew::prelude::*;
 use super::call_form::CallForm;
 use super::parts::typed;
 use super::{offer, pickers};
+use crate::browser::zoom::window_rect;
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
 use crate::menus::offers::{self, Offer};
@@ -226,9 +227,7 @@ fn requests(view: &View, on: &Callback<Action>) -> Html {
 fn menu_of(target: Target, on: &Callback<Action>) -> Callback<MouseEvent> {
     on.reform(move |event: MouseEvent| {
         event.prevent_default();
-        let place = event
-            .target_unchecked_into::<web_sys::Element>()
-            .get_bounding_client_rect();
+        let place = window_rect(&event.target_unchecked_into());
         let (target, x, y) = (target.clone(), place.left(), place.bottom());
         Action::Intent(Intent::Menu { target, x, y })
     })

@@ -12,6 +12,7 @@ use yew::prelude::*;
 
 use super::chart::{Chart, Thing};
 use super::words::about;
+use crate::browser::zoom::pointer_in;
 use crate::pictures::ring::Hover;
 use crate::state::action::Action;
 
@@ -94,13 +95,9 @@ impl Hands {
 
     /// Where a pointer is: pixels from the left of the lanes, and from the top.
     fn place(&self, event: &MouseEvent) -> (f64, f64) {
-        let host = self.host.cast::<Element>();
-        let edges = host.map(|host| host.get_bounding_client_rect());
-        let (left, top) = edges.map_or((0.0, 0.0), |edges| (edges.left(), edges.top()));
-        (
-            f64::from(event.client_x()) - left - self.chart.head,
-            f64::from(event.client_y()) - top,
-        )
+        let host = self.host.cast();
+        let (x, y) = host.map_or((0.0, 0.0), |host| pointer_in(&host, event));
+        (x - self.chart.head, y)
     }
 
     /// Whether a hand that is there can take the line of now.

@@ -10,6 +10,7 @@ use yew::prelude::*;
 
 use super::LogGridProps;
 use super::sheet::Sheet;
+use crate::browser::zoom::{pointer_in, window_rect};
 use crate::input::intent::{Intent, Target};
 use crate::pictures::ring::hover::{Hover, is_by_keyboard};
 use crate::pictures::ring::pointed::Pointed;
@@ -197,17 +198,17 @@ impl GridHands {
         let mut grip = self.grip.borrow_mut();
         grip.dragged = false;
         if event.button() == 0 && event.is_primary() {
-            grip.drag = Some((f64::from(event.client_x()), self.props.first));
+            grip.drag = pointer_x(event).map(|x| (x, self.props.first));
         }
     }
 
     /// A drag pulls the log along.
     pub(crate) fn moved(&self, event: &PointerEvent) {
         let mut grip = self.grip.borrow_mut();
-        let Some((begun, first)) = grip.drag else {
+        let Some(((begun, first), x)) = grip.drag.zip(pointer_x(event)) else {
             return;
         };
-        let way = f64::from(event.client_x()) - begun;
+        let way = x - begun;
         if way.abs() < 6.0 && !grip.dragged {
             return;
         }
@@ -271,6 +272,13 @@ impl GridHands {
     }
 }
 
+/// How far right a pointer is, in the pixels in which the columns are measured.
+fn pointer_x(event: &PointerEvent) -> Option<f64> {
+    let target: Element = event.target()?.dyn_into().ok()?;
+    let room = target.closest(".log-room").ok()??;
+    Some(pointer_in(room.unchecked_ref(), event).0)
+}
+
 /// Whether an event happened within what a selector says.
 fn is_within(event: &Event, selector: &str) -> bool {
     let element = event
@@ -281,7 +289,7 @@ fn is_within(event: &Event, selector: &str) -> bool {
 
 /// How far it is from the top of what the element shows to this part of it.
 fn room_above(part: &Element) -> f64 {
-    let top = |element: &Element| element.get_bounding_client_rect().top();
+    let top = |element: &Element| window_rect(element).top();
     match part.closest(".run") {
         Ok(Some(whole)) => top(part) - top(&whole),
         _ => f64::INFINITY,

@@ -18,6 +18,7 @@ use super::marks::Stops;
 use super::pointed::Pointed;
 use super::subject::Subject;
 use crate::browser::frames::window;
+use crate::browser::zoom::window_rect;
 use crate::input::intent::{Intent, Target};
 use crate::menus::offers;
 
@@ -320,7 +321,7 @@ impl Hands {
 
     /// Where a pointer is in the picture, however the page is zoomed.
     fn in_picture(&self, event: &PointerEvent) -> Option<Point> {
-        let place = self.picture.cast::<Element>()?.get_bounding_client_rect();
+        let place = window_rect(&self.picture.cast::<Element>()?);
         if place.width() <= 0.0 || place.height() <= 0.0 {
             return None;
         }

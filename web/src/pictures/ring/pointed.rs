@@ -9,6 +9,7 @@ use web_sys::{Element, HtmlElement, SvgElement};
 use yew::prelude::*;
 
 use super::subject::Subject;
+use crate::browser::zoom::window_rect;
 use crate::input::intent::Target;
 
 /// The attributes that name things.
@@ -84,7 +85,7 @@ impl Pointed {
 
     /// The middle of it, in the window.
     pub(crate) fn middle(&self) -> (f64, f64) {
-        let place = self.element.get_bounding_client_rect();
+        let place = window_rect(&self.element);
         (
             place.left() + place.width() / 2.0,
             place.top() + place.height() / 2.0,
