@@ -387,7 +387,7 @@ export class QuorumScope extends HTMLElement {
     const settings = new Map(own.map((name) => [name, this.getAttribute(name)]));
     // Some mail programs append their parameters with a second question mark.
     const address = this.#isPage ? [...new URLSearchParams(location.search.replaceAll("?utm_", "&utm_"))] : [];
-    const known = (name) => CLUSTER.includes(name) || SHOWN.includes(name) || name === "scenario" || name === "present";
+    const known = (name) => CLUSTER.includes(name) || SHOWN.includes(name) || ["scenario", "present", "file"].includes(name);
     const given = location.hash.startsWith("#run=") || address.some(([name]) => CLUSTER.includes(name) || name === "src" || name === "scenario");
     if (this.#isPage && given) {
       // The address asks for a run of its own, and the page's gives way to it.
@@ -420,7 +420,7 @@ export class QuorumScope extends HTMLElement {
     let isResumed = false;
     if (this.#mounting === mounting) {
       const drawn = this.#draw(module, script.text, fragment, settings.get("show") ?? "", settings.get("start") ?? "", this.#header(settings));
-      if (settings.get("show") === "laboratory" && !this.hasAttribute("data-live")) isResumed = this.#runs.start(this.#handle, settings.has("src") && !script.broken);
+      if (settings.get("show") === "laboratory" && !this.hasAttribute("data-live")) isResumed = this.#runs.start(this.#handle, settings.has("src") && !script.broken, settings.has("file"));
       if (checkpoint) {
         this.#handle.recover(checkpoint);
         isResumed = true;

@@ -2,6 +2,7 @@
 // `web/src/state/controller/runs.rs` decides what is stored, and when.
 
 import { decodeText } from "./decode.js";
+import { slidesModule } from "./files.js";
 import { showScenario } from "./scenario.js";
 
 // A script has at most 8 MiB, and UTF-16 doubles that.
@@ -13,12 +14,15 @@ const DOWNLOAD_MS = 60_000;
  * @typedef {object} Handle
  * @property {(stores: boolean) => void} keepRuns
  * @property {(slot: string, id: string | undefined, needsSource: boolean) => boolean} resumeRun
+ * @property {(isFile: boolean) => boolean} openSource
+ * @property {(bookmark: string) => void} resumeLecture
+ * @property {(title: string, text: string) => void} notify
  * @property {() => void} storeRun
  * @property {(name: string, text: string) => void} openFile
  * @property {(name: string, why: string) => void} refuseFile
  */
 
-/** @returns {{ slot: string, id: string | null } | undefined} The run that the present entry of the history names. */
+/** @returns {{ slot: string, id: string | null, lecture?: string } | undefined} The run that the present entry of the history names. */
 function stamped() {
   const stamp = history.state?.quorumscope;
   return typeof stamp?.slot === "string" ? stamp : undefined;
@@ -41,7 +45,7 @@ export class Runs {
   /** @type {AbortController | undefined} */
   #listening;
   #stores = false;
-  /** @type {[slot: string, id: string | null, hasLeftAddress: boolean] | undefined} */
+  /** @type {[slot: string, id: string | null, hasLeftAddress: boolean, lecture: string | undefined] | undefined} */
   #stamp;
 
   /**
@@ -69,11 +73,12 @@ export class Runs {
   }
 
   /**
-   * Begins to keep the runs of a laboratory. Returns whether a stored run takes the place of the one in the address.
+   * Begins to keep the runs of a laboratory. Returns whether a stored run, a saved one or a lecture takes the place of the script.
    * @param {Handle} handle
    * @param {boolean} needsSource Whether the script comes from a file, which its author may have changed since.
+   * @param {boolean} isFile Whether the address asks to open that script as Open a file does.
    */
-  start(handle, needsSource) {
+  start(handle, needsSource, isFile) {
     this.#handle = handle;
     this.#stores = this.#mayStore();
     handle.keepRuns(this.#stores);
@@ -82,13 +87,18 @@ export class Runs {
     const listen = (target, name, listener) => target.addEventListener(name, listener, { signal });
     listen(this.#scope, "choose-file", () => this.#choose());
     listen(this.#scope, "save-file", (event) => save(detailOf(event)));
+    listen(this.#scope, "save-files", (event) => this.#saveAll(detailOf(event)));
     for (const name of ["dragover", "dragleave", "drop"]) listen(this.#host, name, (event) => this.#drag(event));
-    if (!this.#stores) return false;
+    if (!this.#stores) return handle.openSource(isFile);
     listen(this.#scope, "stamp", (event) => ((this.#stamp = detailOf(event)), this.restamp()));
     listen(window, "pagehide", () => handle.storeRun());
     listen(document, "visibilitychange", () => document.hidden && handle.storeRun());
     listen(window, "popstate", () => this.#resume(false));
-    return isReturning() && this.#resume(needsSource);
+    const lecture = isReturning() ? stamped()?.lecture : undefined;
+    const isOpened = (isReturning() && this.#resume(needsSource)) || handle.openSource(isFile);
+    if (typeof lecture !== "string") return isOpened;
+    handle.resumeLecture(lecture);
+    return true;
   }
 
   stop() {
@@ -115,12 +125,22 @@ export class Runs {
   // Has the present entry of the history name the run, and takes a link out of the address once the run has left it.
   restamp() {
     if (!this.#stamp) return;
-    const [slot, id, hasLeftAddress] = this.#stamp;
+    const [slot, id, hasLeftAddress, lecture] = this.#stamp;
     try {
-      history.replaceState({ ...history.state, quorumscope: { slot, id } }, "");
+      history.replaceState({ ...history.state, quorumscope: { slot, id, lecture } }, "");
       if (hasLeftAddress && location.hash.startsWith("#run=")) showScenario("");
     } catch {
       // Browsers limit how often a page may do this. The run is still among the recent ones.
+    }
+  }
+
+  /** @param {[name: string, text: string][]} files */
+  async #saveAll(files) {
+    try {
+      const { saveArchive } = await slidesModule();
+      await saveArchive("my-runs", files.map(([name, input]) => ({ name, input })));
+    } catch {
+      this.#handle?.notify("Your runs cannot be saved in one archive.", "The code for archives does not load. Check your connection, or save each run as a file.");
     }
   }
 

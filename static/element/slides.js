@@ -1,4 +1,4 @@
-// Makes slides of the steps of Present. It is loaded on request, so it imports nothing of the element.
+// Makes slides of the steps of Present, and zip archives. It is loaded on request, so it imports nothing of the element.
 //
 // The page draws each step at the size of a slide, and a copy of that markup is the slide. The browser prints the copies,
 // or draws them as images.
@@ -7,8 +7,8 @@
 const [WIDTH, HEIGHT] = [1280, 720];
 // A picture has 1920 × 1080 pixels.
 const SHARPNESS = 1.5;
-// File systems allow 255 bytes in a name, and a letter may take three.
-const MAX_NAME = 70;
+// File systems allow 255 bytes in a name, and a letter may take four.
+const MAX_NAME = 60;
 // Safari reads a saved file only after the click, and may ask the reader first.
 const DOWNLOAD_MS = 60_000;
 
@@ -59,7 +59,7 @@ async function capture({ scope, show }, numbers) {
       await settle(run);
       const page = run.querySelector(".presenting:not(:has([data-present]))")?.cloneNode(true);
       if (!(page instanceof Element)) throw new Error("Another run was opened meanwhile.");
-      for (const control of page.querySelectorAll(".overlays, dialog, .near-acts, .node-acts")) control.remove();
+      for (const control of page.querySelectorAll(".overlays, dialog, .near-acts, .node-acts, .pointer-note, [role=tooltip]")) control.remove();
       slides.push(division("slide", page));
     }
   } finally {
@@ -82,8 +82,8 @@ async function toPng({ scope, styles }, slide) {
   const page = division("scope", style, slide);
   const isDark = scope.dataset.theme === "dark" || (scope.dataset.theme === "system" && matchMedia("(prefers-color-scheme: dark)").matches);
   page.dataset.theme = isDark ? "dark" : "light";
-  // XML forbids most control characters, which a user's text may hold.
-  const markup = new XMLSerializer().serializeToString(page).replaceAll(/[^\P{Cc}\t\n\r]/gu, " ");
+  // XML forbids most control characters and two others, which a user's text may hold.
+  const markup = new XMLSerializer().serializeToString(page).replaceAll(/[^\P{Cc}\t\n\r]|[\uFFFE\uFFFF]/gu, " ");
   const svg = `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${HEIGHT}"><foreignObject width="100%" height="100%">${markup}</foreignObject></svg>`;
   const image = Object.assign(new Image(), { src: `data:image/svg+xml;charset=utf-8,${encodeURIComponent(svg)}` });
   await image.decode().catch(() => Promise.reject(new Error("The browser cannot draw a slide as an image on this site. Use Print instead.")));
@@ -95,19 +95,25 @@ async function toPng({ scope, styles }, slide) {
 /** @type {(source: Source) => Promise<Blob>} */
 export const picture = async (source) => toPng(source, (await capture(source, [undefined]))[0]);
 
-/** @type {(source: Source, range: Range) => Promise<void>} */
-export async function pictures(source, range) {
+/** @type {(name: string, files: { name: string, input: Blob | string }[]) => Promise<void>} */
+export async function saveArchive(name, files) {
   // @ts-expect-error The build adds this file, which is the library client-zip.
   const { downloadZip } = await import("./zip.js");
+  const href = URL.createObjectURL(await downloadZip(files).blob());
+  Object.assign(document.createElement("a"), { href, download: `${name}.zip` }).click();
+  setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_MS);
+}
+
+/** @type {(source: Source, range: Range) => Promise<void>} */
+export async function pictures(source, range) {
   const [numbers, files] = [numbersOf(range), /** @type {{ name: string, input: Blob }[]} */ ([])];
   const digits = Math.max(2, String(range.last).length);
   for (const [place, slide] of (await capture(source, numbers)).entries()) {
     files.push({ name: `step-${String(numbers[place]).padStart(digits, "0")}.png`, input: await toPng(source, slide) });
   }
-  const href = URL.createObjectURL(await downloadZip(files).blob());
-  const name = range.title.slice(0, MAX_NAME).toLowerCase().match(/[\p{L}\p{N}]+/gu)?.slice(0, 10) ?? [];
-  Object.assign(document.createElement("a"), { href, download: `${[...name, "slides"].join("-")}.zip` }).click();
-  setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_MS);
+  // Many scripts write vowels and accents as marks, and Persian has joiners inside its words.
+  const words = [...range.title].slice(0, MAX_NAME).join("").match(/[\p{L}\p{M}\p{N}\p{Join_Control}]+/gu) ?? [];
+  await saveArchive([...words, "slides"].join("-"), files);
 }
 
 // Takes away the slides of the last printing.

@@ -45,7 +45,7 @@ pub(crate) fn laboratory(task: &Laboratory) -> Result<Verdict, String> {
             (query(&[&format!("scenario={name}")], &lines), None)
         }
         Some((Place::File, file)) => (
-            format!("?src={SCRIPT}"),
+            format!("?src={SCRIPT}&file"),
             Some(Script::read(file, task.header)?),
         ),
     };

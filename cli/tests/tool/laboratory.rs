@@ -58,7 +58,8 @@ impl Opened {
     }
 
     pub(crate) fn script(&self) -> String {
-        self.get(self.parameters.strip_prefix("?src=").unwrap())
+        let address = self.parameters.strip_prefix("?src=").unwrap();
+        self.get(address.strip_suffix("&file").unwrap())
     }
 }
 

@@ -1,6 +1,8 @@
 //! Present and its slides: what needs layout, keys, the full screen or files.
 
+use super::runs::reload;
 use crate::page::Page;
+use quorumscope_core::script::link::encode;
 use serde_json::json;
 
 /// A split in two steps, on a laptop's screen.
@@ -66,6 +68,45 @@ fn each_step_becomes_a_printed_page_and_a_png_file() {
     let files = page.eval("archive.match(/step-\\d+\\.png(?=.PNG)/g)");
     assert_eq!(files, json!(["step-01.png", "step-02.png"]));
     assert_eq!(page.text(".place"), "1 of 2");
+}
+
+#[test]
+fn a_remote_blanks_the_screen_and_fills_it_and_a_reload_keeps_the_step() {
+    let page = Page::at("laboratory.html?paused");
+    page.open_example("A watch fires once");
+    page.click("[data-present=enter]");
+    page.press("End");
+    page.reads(".present-bar .place", "3 of 3");
+    reload(&page);
+    page.reads(".present-bar .place", "3 of 3");
+    // Outside Present, the clients' view would take this letter for a terminal.
+    page.press("b");
+    page.click("[data-present=blank]");
+    page.wait_until("!$('[data-present=blank]')");
+    page.press("F5");
+    page.wait_until("document.fullscreenElement");
+    page.press("Home");
+    page.reads(".present-bar .place", "1 of 3");
+    page.click("[data-present=exit]");
+    page.see(".room-panels");
+    reload(&page);
+    assert_eq!(page.eval("$$('.presenting').length"), 0);
+}
+
+#[test]
+fn a_title_in_any_script_names_the_archive_and_any_letter_can_be_drawn() {
+    let page = Page::blank();
+    for title in ["नेता का चुनाव", "Re\u{301}sume\u{301} of S007"] {
+        let script = format!("servers 1\ntitle \"{title}\"\nsay \"Last key \u{ffff} here.\"");
+        page.leave();
+        page.open(&format!("laboratory.html?present#run={}", encode(&script)));
+        page.see(".presenting");
+        page.eval("void (HTMLAnchorElement.prototype.click = function () { window.named = this.download; })");
+        export(&page, "pictures");
+        page.wait_until("window.named");
+        let expected = format!("{}-slides.zip", title.replace(' ', "-"));
+        assert_eq!(page.eval("named"), expected);
+    }
 }
 
 #[test]

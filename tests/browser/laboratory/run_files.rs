@@ -2,6 +2,7 @@
 
 use super::runs::{document, worked};
 use crate::page::Page;
+use quorumscope_tests::browser::{Browser, Site};
 use serde_json::json;
 
 /// Drops a file whose content is a JavaScript expression.
@@ -55,6 +56,33 @@ fn a_saved_file_is_a_script_and_opens_with_all_branches_in_any_encoding() {
     page.reads(".notice", "The script was edited");
     page.reads(".feed", "A creates /edited");
     page.see("[data-undo]");
+}
+
+#[test]
+fn the_address_of_a_saved_run_opens_it_as_open_a_file_does() {
+    const STATE: &str = "[$('quorum-scope').view(), $('quorum-scope').playing, $$('[data-branch]').length, $('.undo-last').ariaDisabled, $('.redo').ariaDisabled]";
+    let page = worked();
+    let whole = saved(&page);
+    let (recording, _) = whole.split_once("# All branches").unwrap();
+    let site = Site::dist_below(
+        "",
+        &[("/whole.scope", &whole), ("/recording.scope", recording)],
+    );
+    let browser = Browser::start(&site);
+    for (text, query) in [
+        (&whole[..], "src=whole.scope"),
+        (recording, "src=recording.scope&file"),
+    ] {
+        start_over(&page);
+        drop_file(&page, &json!(text).to_string());
+        page.wait_until("$$('[data-server]').length === 5 && !$('.opening')");
+        browser.open(&format!("laboratory.html?{query}"));
+        browser.wait_until(
+            "$('quorum-scope').hasAttribute('ready') && !$('.opening') && await afterFrames(2)",
+        );
+        assert_eq!(browser.eval(STATE), page.eval(STATE), "{query}");
+        assert_eq!(browser.eval("location.search"), format!("?{query}"));
+    }
 }
 
 #[test]

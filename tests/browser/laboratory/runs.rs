@@ -218,7 +218,8 @@ fn a_damaged_run_gets_a_notice_and_that_of_a_later_release_stays() {
     page.wait_until("$$('.notice').some(notice => notice.textContent.includes('format 2'))");
 
     page.ask("[...Array(25).keys()].forEach(seed => (cluster.load(`seed ${seed}`), cluster.run('crash S1')))");
-    assert_eq!(page.eval(&format!("{RECENT}.length")), 21);
+    // The damaged run and the later one stay beside the new runs.
+    page.wait_until(&format!("{RECENT}.length === 27"));
     assert_eq!(page.eval("localStorage['quorumscope.run:later']"), LATER);
 }
 
@@ -330,18 +331,52 @@ fn no_way_to_start_a_new_run_inherits_the_behaviour_of_an_old_link() {
 }
 
 #[test]
-fn an_old_run_goes_only_for_a_run_that_is_stored_and_the_reader_is_told() {
+fn no_run_with_acts_is_removed_and_a_full_storage_offers_files() {
     let page = Page::still();
-    make_runs(&page, 21);
-    page.reads(".notice", "Your oldest run was removed");
+    make_runs(&page, 25);
+    page.wait_until(&format!("{RECENT}.length === 25 && !$('.notice')"));
     let before = page.eval(&format!("{RECENT}.sort()"));
     page.execute(
-        "Storage.prototype.setItem = () => { throw new Error('full') }",
+        "Storage.prototype.setItem = () => { throw new Error('full') };
+         HTMLAnchorElement.prototype.click = () => {};
+         URL.createObjectURL = (file) => (file.text().then(text => (window.saved = text)), '');",
         &[],
     );
     make_runs(&page, 3);
     page.reads(".notice", "is full");
     assert_eq!(page.eval(&format!("{RECENT}.sort()")), before);
+    page.click(".notice [data-runs=save]");
+    page.wait_until("window.saved?.includes('crash S1')");
+    page.click(".notice [data-runs=save-all]");
+    page.wait_until("saved.match(/\\d{3}-raft\\.scopequorumscope 1/g)?.length === 28");
+    page.click(".notice [aria-label=Dismiss]");
+    page.wait_until("!$('.notice')");
+}
+
+#[test]
+fn my_runs_lists_500_runs_a_page_at_a_time_and_finds_the_oldest() {
+    let page = Page::still();
+    page.run("crash S2");
+    page.wait_until(&format!("{RECENT}.length === 1"));
+    page.execute(
+        &format!(
+            "const run = JSON.parse(localStorage[{RECENT}[0]]);
+             for (let saved = 1; saved < 500; saved++) {{
+               localStorage[`quorumscope.run:${{saved}}`] = JSON.stringify({{ ...run, id: `${{saved}}`, saved, last: `client A create /n${{saved}}/` }});
+             }}"
+        ),
+        &[],
+    );
+    page.click(".more-menu > summary");
+    page.wait_until("$$('[data-recent]').length === 20");
+    page.click("[data-runs=more]");
+    page.wait_until("$$('[data-recent]').length === 40");
+    page.fill(".my-runs input", "CREATE /n1/");
+    page.wait_until("$$('[data-recent]').length === 1");
+    page.click("[data-recent='1']");
+    page.wait_until("history.state.quorumscope.id === '1'");
+    page.see("[data-server=S2][data-up=false]");
+    assert_eq!(page.eval(&format!("{RECENT}.length")), 500);
 }
 
 #[test]

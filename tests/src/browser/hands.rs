@@ -250,6 +250,7 @@ fn key(name: &str) -> char {
         "End" => Key::End,
         "Enter" => Key::Enter,
         "Escape" => Key::Escape,
+        "F5" => Key::F5,
         "F10" => Key::F10,
         "Home" => Key::Home,
         "PageDown" => Key::PageDown,

@@ -16,7 +16,7 @@ use crate::browser::storage::Store;
 use crate::browser::{clipboard, focus};
 use crate::state::action::Action;
 use crate::state::controller::{Detail, Effect};
-use crate::state::lecture::Format;
+use crate::state::lecture::{Bookmark, Format};
 use crate::state::model::Notice;
 use crate::state::scenarios::Scenario;
 
@@ -64,12 +64,13 @@ impl Shell {
             Effect::Stamp {
                 stamp,
                 has_left_address,
+                bookmark,
             } => {
                 let id = stamp.id.map_or(JsValue::NULL, JsValue::from);
-                ask(
-                    "stamp",
-                    &Array::of3(&stamp.slot.into(), &id, &has_left_address.into()),
-                );
+                let lecture = JsValue::from(bookmark.map(Bookmark::text));
+                let detail =
+                    Array::of4(&stamp.slot.into(), &id, &has_left_address.into(), &lecture);
+                ask("stamp", &detail);
             }
             Effect::Present(presents) => {
                 ask("present", &presents.into());
@@ -93,6 +94,13 @@ impl Shell {
             Effect::ChooseFile => ask("choose-file", &JsValue::NULL),
             Effect::SaveFile { name, text } => {
                 ask("save-file", &Array::of2(&name.into(), &text.into()));
+            }
+            Effect::SaveFiles(files) => {
+                let file = |(name, text): (String, String)| Array::of2(&name.into(), &text.into());
+                ask(
+                    "save-files",
+                    &files.into_iter().map(file).collect::<Array>(),
+                );
             }
         }
     }

@@ -22,7 +22,7 @@ use crate::state::action::Action;
 use crate::state::desk::Theme;
 use crate::state::disaster;
 use crate::state::launch::launch;
-use crate::state::model::{Model, Notice};
+use crate::state::model::{Model, Notice, Way};
 use crate::state::playback::Speed;
 
 /// The longest stretch that can be asked for at once, in milliseconds: what the command language
@@ -269,8 +269,7 @@ impl Handle {
     pub fn restart(&self, script: &str, settings: Vec<String>, start: String) {
         let attributes = pairs(settings);
         self.change(|model| {
-            if model.load(script, &attributes).is_ok() {
-                model.begin_at(&start);
+            if (model.open_text(script, &attributes, Way::Start(&start))).is_ok() {
                 self.shell.attributes.replace(attributes);
                 self.shell.start.replace(start);
             }

@@ -26,6 +26,7 @@ use crate::panels::inspector::Inspector;
 use crate::panels::lesson::LessonGuide;
 use crate::panels::menu::ContextMenu;
 use crate::panels::notice::{NoticeBar, warning_bar};
+use crate::panels::runs::RefusalNotice;
 use crate::panels::state_line::{StateLine, Tries};
 use crate::panels::story::Story;
 use crate::panels::tabs::Tabs;
@@ -84,6 +85,7 @@ pub(crate) fn page(screen: &Screen, model: &Model) -> Html {
             <div class="strips">
                 <slot name="live-notice"></slot>
                 { warning_bar(&model.warnings(), on) }
+                <RefusalNotice on={on.clone()} />
                 <NoticeBar notices={model.notices().to_vec()} failures={screen.snapshot.failures.clone()} on={on.clone()} />
             </div>
             { match &screen.beside {

@@ -47,12 +47,14 @@ impl Hands {
             if is_from_elsewhere(&event) {
                 return;
             }
+            let presents = crate::FULL && has(&ring_root, ".presenting");
+            // A remote's F5 must not reload the page, even while a menu is open.
+            let is_ours = event.key() == "Escape" || presents && event.key() == "F5";
             // A part of the element, such as a menu, has handled the key already, or a dialog keeps it.
-            if event.default_prevented() || event.key() != "Escape" && is_covered(&ring_root) {
+            if event.default_prevented() || !is_ours && is_covered(&ring_root) {
                 event.stop_propagation();
                 return;
             }
-            let presents = crate::FULL && has(&ring_root, ".presenting");
             if event.ctrl_key() || event.meta_key() || event.alt_key() {
                 if presents && event.key() == "p" && !event.alt_key() {
                     event.prevent_default();
@@ -87,7 +89,8 @@ impl Hands {
             if keys::is_for_control(press) {
                 event.stop_propagation();
             }
-            if crate::FULL && press.focus != Focus::Text && is_typing(&event, &ring_root) {
+            let may_type = crate::FULL && !presents && press.focus != Focus::Text;
+            if may_type && is_typing(&event, &ring_root) {
                 return go_to_prompt(&ring_root);
             }
             // A digit goes to that server, because the tab key passes the whole header first.
@@ -99,7 +102,8 @@ impl Hands {
                 by_pointer.set(false);
                 return go_to_server(&ring_root, ServerId::new(number));
             }
-            let action = keys::action(press)
+            let action = (presents.then(|| keys::action_in_present(press)).flatten())
+                .or_else(|| keys::action(press))
                 .filter(|action| is_page || presents || keys::is_for_figures(action));
             if let Some(action) = action {
                 event.prevent_default();

@@ -14,7 +14,8 @@ use crate::fixed::Fixed;
 use crate::menus::offers;
 use crate::panels::data::{self, clients::ClientsView};
 use crate::panels::menu::ContextMenu;
-use crate::panels::notice::NoticeBar;
+use crate::panels::notice::{NoticeBar, warning_bar};
+use crate::panels::runs::RefusalNotice;
 use crate::panels::{present, state_line};
 use crate::pictures::diagram::Stretch;
 use crate::pictures::ring::{Stage, Ticker, explained, phases};
@@ -90,11 +91,16 @@ pub(super) fn page(screen: &Screen, model: &Model, lecture: &Lecture) -> Html {
             { picture(screen, model, lecture) }
             { present::bar(lecture, model, screen.presenting.is_exporting(), other_view, on) }
             <div class="overlays">
+                { warning_bar(&model.warnings(), on) }
+                <RefusalNotice on={on.clone()} />
                 <NoticeBar notices={model.notices().to_vec()} failures={shown.failures.clone()} on={on.clone()} />
                 { thumb_acts(screen) }
                 <ContextMenu menu={desk.menu.clone()} offers={shown.menu.clone()} {says} refused={refused_here(desk)} on={on.clone()} />
             </div>
             { dialog(screen, model) }
+            if screen.presenting.is_blank {
+                { present::blank(on) }
+            }
         </Scaled>
     }
 }

@@ -3,6 +3,7 @@
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::element::Handle;
+use crate::state::lecture::Bookmark;
 use crate::state::library::Stamp;
 
 #[wasm_bindgen]
@@ -19,6 +20,25 @@ impl Handle {
     pub fn resume_run(&self, slot: String, id: Option<String>, needs_source: bool) -> bool {
         let stamp = Stamp { slot, id };
         self.change(|model| model.resume(stamp, needs_source))
+    }
+
+    /// Opens the laboratory's first text as a file, if it is a saved run, or a recording that `is_file`. Returns whether that
+    /// run is coming.
+    #[doc(hidden)]
+    #[wasm_bindgen(js_name = openSource)]
+    pub fn open_source(&self, is_file: bool) -> bool {
+        self.change(|model| model.open_source(is_file))
+    }
+
+    /// Returns to the step of Present that the tab's history names, once the run is there.
+    #[doc(hidden)]
+    #[wasm_bindgen(js_name = resumeLecture)]
+    pub fn resume_lecture(&self, bookmark: &str) {
+        self.change(|model| {
+            if let Some(keeping) = &mut model.keeping {
+                keeping.bookmark = Bookmark::read(bookmark);
+            }
+        });
     }
 
     /// Continues the run of [`Self::checkpoint`], or says why it cannot.

@@ -98,7 +98,7 @@ impl Store {
     }
 
     /// The names and texts that the browser has taken.
-    pub(crate) fn stored(&self) -> BTreeMap<String, String> {
+    fn stored(&self) -> BTreeMap<String, String> {
         let mut all = BTreeMap::new();
         if let Some(storage) = &self.storage {
             let count = storage.length().unwrap_or(0);

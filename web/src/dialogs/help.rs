@@ -160,7 +160,7 @@ pub fn Help(props: &HelpProps) -> Html {
                 <section><h3>{ "What you can do" }</h3>{ table(HANDS, &mut Words::default()) }</section>
                 <section><h3>{ "What you see" }</h3>{ table(PICTURE, &mut Words::default()) }</section>
             </div>
-            { folded("Keys", HELP.into_iter().chain([("Letters", "are no shortcuts in a dialog or in the clients' view")])) }
+            { folded("Keys", HELP.into_iter().chain(KEY_NOTES)) }
             <details class="more"><summary>{ "All marks of the ring" }</summary>{ signs() }</details>
             { folded("Marks of the log and the diagram", OTHERS) }
             { folded("Words", words) }
@@ -168,6 +168,16 @@ pub fn Help(props: &HelpProps) -> Html {
         </Modal>
     }
 }
+
+/// Where keys mean something else.
+const KEY_NOTES: [(&str, &str); 3] = [
+    (
+        "Letters",
+        "are no shortcuts in a dialog or in the clients' view; in Present, they need a selected server",
+    ),
+    ("B or .", "in Present, blank the screen"),
+    ("Home End", "in Present, go to the first or the last step"),
+];
 
 /// The help for a small system. The glossary, most marks and some keys belong to Raft and Zab.
 fn of_system(system: System, on: &Callback<Action>) -> Html {

@@ -28,10 +28,14 @@ pub(crate) fn variant_notice(model: &Model) -> Html {
     }
 }
 
+pub(crate) fn is_older_zab(model: &Model) -> bool {
+    model.has_behaviour_14() && model.player().header().protocol.has(Ability::Epochs)
+}
+
 /// Says that Zab runs as it did in an earlier release.
 pub(crate) fn behaviour_notice(model: &Model) -> Html {
     html! {
-        if model.has_behaviour_14() && model.player().header().protocol.has(Ability::Epochs) {
+        if is_older_zab(model) {
             <p class="variant" data-behaviour="14"><b>{ "This is an older Zab (behaviour-14): " }</b>{ "a cut breaks Zab's connections at once. In ZooKeeper and in a new run, they outlast a short cut." }</p>
         }
     }

@@ -2,6 +2,7 @@
 
 use yew::prelude::*;
 
+use super::changed_rules::is_older_zab;
 use crate::state::action::Action;
 use crate::state::lecture::{Format, Lecture, Wish};
 use crate::state::model::Model;
@@ -37,6 +38,12 @@ pub(crate) fn choices(lecture: &Lecture, model: &Model) -> Html {
         None => html! { <li>{ text }</li> },
     };
     html! { <ul class="answers" aria-label="Answers">{ for step.choices.iter().map(choice) }</ul> }
+}
+
+/// The black screen. A click brings the picture back, as a key does.
+pub(crate) fn blank(on: &Callback<Action>) -> Html {
+    let onclick = on.reform(|_: MouseEvent| Action::Present(Wish::Blank));
+    html! { <button type="button" data-present="blank" aria-label="Show the picture again" {onclick}></button> }
 }
 
 /// The bar below the picture. A slide names the action that has led to it, and has no controls.
@@ -75,6 +82,9 @@ pub(crate) fn bar(
     html! {
         <div class="present-bar">
             <h1>{ &lecture.title }</h1>
+            if is_older_zab(model) {
+                <p data-behaviour="14">{ "An older Zab: a cut breaks connections at once" }</p>
+            }
             if is_followed {
                 <span class="place">{ format!("{} of {}", lecture.place + 1, steps.len()) }</span>
             }

@@ -2,7 +2,7 @@
 
 use wasm_bindgen::JsCast;
 use wasm_bindgen::JsValue;
-use web_sys::{Element, HtmlElement};
+use web_sys::{Element, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 use super::parts::icon;
@@ -10,8 +10,11 @@ use super::pickers::system_title;
 use crate::state::action::{Action, Request};
 use crate::state::controller::RunMenu;
 use crate::state::library::record::{Head, Unreadable};
-use crate::state::library::{Entry, MAX_RUNS};
+use crate::state::library::{Entry, MAX_VIEWED_RUNS};
 use crate::state::scenarios::{PLAIN, SCENARIOS};
+
+/// How many runs the list shows at first, and adds on request. A longer list gets a search field.
+const PAGE: usize = 20;
 
 /// Arrows that turn back and forth.
 const UNDO: &str = "M5 1v2.6h3.5a4.4 4.4 0 0 1 0 8.8H5v-1.7h3.5a2.7 2.7 0 0 0 0-5.4H5V8L1 4.5z";
@@ -56,32 +59,132 @@ impl Controls {
     /// The files and the recent runs, if this laboratory keeps runs.
     pub(super) fn my_runs(&self) -> Option<Html> {
         let (menu, stores) = (&self.menu, self.menu.stores?);
-        let row = |entry: &Entry| {
-            let id = entry.id.clone();
-            let remove = self.on.reform(move |event: MouseEvent| {
-                keep_focus(&event);
-                Request::Remove(id.clone())
-            });
-            row(entry, self.ask(Request::Open(entry.id.clone())), remove)
-        };
+        let is_own = |entry: &Entry| matches!(&entry.head, Ok(head) if head.acted == Some(true));
         Some(html! {
             <section class="my-runs">
                 <h2>{ "My runs" }</h2>
                 <button type="button" title="You can also drop a .scope file on the laboratory" onclick={self.ask(Request::ChooseFile)}>{ "Open a file" }</button>
                 <button type="button" onclick={self.ask(Request::SaveFile)}>{ "Save as a file" }</button>
-                if !menu.recent.is_empty() {
-                    <ul aria-label="Recent runs">{ for menu.recent.iter().map(row) }</ul>
+                if menu.recent.iter().any(|entry| is_own(entry) && !entry.is_current) {
+                    { self.save_all() }
                 }
+                <RecentRuns controls={self.clone()} />
                 <p>{ if menu.is_refused {
-                    "This browser cannot store all your runs. To keep one, save it as a file.".to_owned()
+                    "This browser cannot store all your runs. To keep them, save them as files.".to_owned()
                 } else if stores {
-                    format!("This browser keeps the last {MAX_RUNS} runs in which you have acted, and up to {MAX_RUNS} that you have only viewed.")
+                    format!("This browser keeps every run in which you have acted, and the last {MAX_VIEWED_RUNS} that you have only viewed.")
                 } else {
                     "Your runs stay here until you leave this page. If this page blocks downloads, use Share to keep one.".to_owned()
                 } }</p>
             </section>
         })
     }
+
+    fn save_all(&self) -> Html {
+        html! {
+            <button type="button" data-runs="save-all" title="Save each run in which you have acted, all in one zip archive"
+                onclick={self.ask(Request::SaveAllFiles)}>{ "Save all my runs as files" }</button>
+        }
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct RefusalProps {
+    pub(crate) on: Callback<Action>,
+}
+
+/// Says that the browser has refused a run, and offers to save the runs as files.
+#[function_component]
+pub(crate) fn RefusalNotice(props: &RefusalProps) -> Html {
+    let controls = use_context::<Option<Controls>>().flatten();
+    let Some((why, controls)) = controls.and_then(|own| Some((own.menu.refusal?, own))) else {
+        return Html::default();
+    };
+    html! {
+        <div class="notice refusal" role="alert">
+            <p>{ format!("Your run cannot be stored: {why}.") }</p>
+            <div>
+                <span>{ "It lasts only until you close this page." }</span>
+                <button type="button" data-runs="save" onclick={controls.ask(Request::SaveFile)}>{ "Save this run as a file" }</button>
+                { controls.save_all() }
+            </div>
+            <button type="button" class="square" aria-label="Dismiss" onclick={props.on.reform(|_| Action::Dismiss)}>{ "×" }</button>
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct RecentProps {
+    controls: Controls,
+}
+
+/// The list of runs. It draws a page at a time, because the reader may have hundreds.
+#[function_component]
+fn RecentRuns(RecentProps { controls }: &RecentProps) -> Html {
+    let query = use_state(String::new);
+    let limit = use_state(|| PAGE);
+    let recent = &controls.menu.recent;
+    let has_search = recent.len() > PAGE || !query.is_empty();
+    let words = query.to_lowercase();
+    let found = recent.iter().filter(|entry| matches(entry, &words));
+    let found: Vec<_> = found.collect();
+    let hidden = found.len().saturating_sub(*limit);
+    let row = |entry: &&Entry| {
+        let id = entry.id.clone();
+        let remove = controls.on.reform(move |event: MouseEvent| {
+            keep_focus(&event);
+            Request::Remove(id.clone())
+        });
+        row(entry, controls.ask(Request::Open(entry.id.clone())), remove)
+    };
+    let oninput = {
+        let query = query.clone();
+        let limit = limit.clone();
+        move |event: InputEvent| {
+            query.set(event.target_unchecked_into::<HtmlInputElement>().value());
+            limit.set(PAGE);
+        }
+    };
+    let more = hidden.min(*limit);
+    let show_more = {
+        let limit = limit.clone();
+        move |event: MouseEvent| {
+            if more == hidden {
+                keep_focus(&event);
+            }
+            limit.set(*limit + more);
+        }
+    };
+    html! {
+        <>
+            if has_search {
+                <input type="search" aria-label="Search my runs" placeholder={format!("Search {} runs by title or last command", recent.len())}
+                    value={(*query).clone()} {oninput} />
+            }
+            if !found.is_empty() {
+                <ul aria-label="Recent runs">
+                    <>{ for found.iter().take(*limit).map(row) }</>
+                    if hidden > 0 {
+                        <li><button type="button" data-runs="more" data-stays="" onclick={show_more}>{ format!("Show {more} more of {hidden} older runs") }</button></li>
+                    }
+                </ul>
+            } else if has_search {
+                <p role="status">{ "No run has these words in its title or its last command." }</p>
+            }
+        </>
+    }
+}
+
+/// Whether a run's title and last command have all these words, which are in lower case.
+fn matches(entry: &Entry, words: &str) -> bool {
+    let Ok(head) = &entry.head else {
+        return words.trim().is_empty();
+    };
+    let text = || {
+        let last = head.last.as_deref().unwrap_or_default();
+        format!("{} {last}", title(head, entry.subject.as_deref())).to_lowercase()
+    };
+    words.split_whitespace().all(|word| text().contains(word))
 }
 
 /// Moves the focus from a button that is about to go to the head of its menu.

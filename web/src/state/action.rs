@@ -189,6 +189,8 @@ pub enum Request {
     StopOpening,
     ChooseFile,
     SaveFile,
+    /// Save each run in which the reader has acted as a file, all in one archive.
+    SaveAllFiles,
     /// Show more of the story.
     EarlierRows,
     /// Of the rows with this subject, the reader has clicked the one at this place.

@@ -1,9 +1,10 @@
 //! The keyboard: which key does what, and where a key is not ours to take.
 //!
-//! The letters are those of older Raft pages, so that lecture notes carry over; `.` and `PageDown`
-//! are what presenter remotes send.
+//! The letters are those of older Raft pages, so that lecture notes carry over. A presenter's remote sends
+//! `PageDown`, `PageUp`, F5, and `.` or `b`.
 
 use super::action::{Action, Favourite};
+use super::lecture::Wish;
 
 /// A key that was pressed, and where the focus was.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -75,6 +76,18 @@ pub fn action(press: Press<'_>) -> Option<Action> {
         }
         (_, key) => free(key, press.shift),
     }
+}
+
+/// What a press means in Present, if that differs from [`action`].
+pub(crate) fn action_in_present(press: Press<'_>) -> Option<Action> {
+    Some(Action::Present(match (press.focus, press.key) {
+        (_, "F5") => Wish::Start,
+        (Focus::Text, _) => return None,
+        (_, "." | "b" | "B") => Wish::Blank,
+        (_, "Home") => Wish::FirstStep,
+        (_, "End") => Wish::LastStep,
+        _ => return None,
+    }))
 }
 
 /// Whether the focused control needs the key. The host page cannot see controls in a shadow root, so it

@@ -3,7 +3,7 @@
 use quorumscope_core::script;
 
 use super::desk::{Desk, Theme};
-use super::model::{Model, Notice};
+use super::model::{Model, Notice, Way};
 use super::scenarios::{self, PLAIN};
 use crate::input::face::Face;
 use crate::input::settings::{self, Attribute};
@@ -64,11 +64,7 @@ impl Model {
     pub(crate) fn load_fragment(&mut self, fragment: &str) -> Result<(), Notice> {
         match settings::from_fragment(fragment) {
             None => Ok(()),
-            Some(Ok(shared)) => self.load(&shared.script, &[]).map(|()| {
-                self.let_undo_recording();
-                self.meet(shared.at);
-                self.mark_fresh(None, true);
-            }),
+            Some(Ok(shared)) => self.open_text(&shared.script, &[], Way::Link(shared.at)),
             Some(Err(mut notice)) => {
                 notice.title.push_str(" The run goes on as it was.");
                 self.notify(notice.clone());

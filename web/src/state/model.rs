@@ -45,6 +45,7 @@ use crate::input::settings::{self, Attribute};
 use crate::inspector::facts::{self, Fact};
 use crate::menus::offers::{self, Offer};
 
+pub(crate) use self::opening::Way;
 pub(crate) use self::steps::Performance;
 pub use quorumscope_core::figure::Notice;
 
@@ -237,10 +238,7 @@ impl Model {
 
     /// Puts this run away, and goes on with that of `next`, as fast as this one.
     fn replace(&mut self, mut next: Self) {
-        // Only a failure to store the old run is still news.
-        self.notices.clear();
         next.keeping = self.put_away(next.player.source());
-        next.notices.append(&mut self.notices);
         (next.playback, next.number) = (self.playback.clone(), self.number + 1);
         *self = next;
     }
@@ -360,19 +358,7 @@ impl Model {
 
     /// Starts over with another script. When it is of no use, the run goes on untouched.
     pub fn load(&mut self, text: &str, attributes: &[Attribute]) -> Result<(), Notice> {
-        match Self::read(text, attributes) {
-            Ok(mut model) => {
-                model.is_compared = self.is_compared;
-                self.replace(model);
-                self.pause();
-                Ok(())
-            }
-            Err(mut notice) => {
-                notice.title.push_str(" The run goes on as it was.");
-                self.notices = vec![notice.clone()];
-                Err(notice)
-            }
-        }
+        self.open_text(text, attributes, Way::Script)
     }
 
     /// The script that it began with.
@@ -420,6 +406,9 @@ impl Model {
     pub fn dismiss(&mut self) {
         self.notices.clear();
         self.dismissed.extend(self.warnings());
+        if let Some(keeping) = &mut self.keeping {
+            keeping.library.refusal = None;
+        }
     }
 
     /// What the reader should know about a run that works: its release, and settings that prevent progress.

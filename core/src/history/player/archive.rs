@@ -58,6 +58,12 @@ impl Archive {
         &self.source
     }
 
+    /// The recording of the current branch. A damaged archive may have none.
+    #[doc(hidden)]
+    pub fn script(&self) -> Option<&str> {
+        Some(&self.branches.get(self.current)?.script)
+    }
+
     /// What [`Player::is_edited`] says of the archived run.
     #[doc(hidden)]
     pub fn is_edited(&self) -> bool {

@@ -5,7 +5,7 @@ use quorumscope_core::time::Time;
 
 use crate::state::action::Timer;
 use crate::state::desk::Theme;
-use crate::state::lecture::Format;
+use crate::state::lecture::{Bookmark, Format};
 use crate::state::library::Stamp;
 use crate::state::scenarios::Scenario;
 
@@ -42,10 +42,11 @@ pub(crate) enum Effect {
         file: &'static str,
         protocol: Option<&'static str>,
     },
-    /// Have the tab's history name the run.
+    /// Have the tab's history name the run, and the step of Present.
     Stamp {
         stamp: Stamp,
         has_left_address: bool,
+        bookmark: Option<Bookmark>,
     },
     /// Fill the screen for Present, or return to the laboratory.
     Present(bool),
@@ -63,6 +64,8 @@ pub(crate) enum Effect {
         name: String,
         text: String,
     },
+    /// Save an archive of files, each a name and a text.
+    SaveFiles(Vec<(String, String)>),
 }
 
 /// A value in an event for the host page.

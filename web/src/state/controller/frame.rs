@@ -11,7 +11,7 @@ use crate::state::snapshot;
 impl<P: Pictures> Controller<P> {
     /// Simulates what is due at `now`. The panels follow at their own pace.
     pub(super) fn handle_frame(&mut self, model: &mut Model, host: &impl Host, now: f64) -> Redraw {
-        if !self.is_seen {
+        if !self.is_seen || self.presenting.is_blank {
             return Redraw::Nothing;
         }
         self.following.step.take_if(|_| model.playback.playing);

@@ -229,6 +229,10 @@ impl<P: Pictures> Controller<P> {
             Input::Frame(now) => self.handle_frame(model, host, now),
             Input::Do(Action::Timeout(timer)) => self.handle_timeout(model, host, timer),
             Input::Speak => self.handle_timeout(model, host, Timer::Speak),
+            // The pointer may rest on the picture while slides are made of it.
+            Input::Do(action) if action.only_lights() && self.presenting.is_exporting() => {
+                Redraw::Nothing
+            }
             Input::Do(action) if action.only_lights() => {
                 self.act(model, host, action);
                 Redraw::Everything
@@ -254,7 +258,7 @@ impl<P: Pictures> Controller<P> {
         let needs_frame = if self.is_first_frame {
             !is_frame
         } else {
-            self.is_seen && (is_behind || model.playback.playing)
+            self.is_seen && !self.presenting.is_blank && (is_behind || model.playback.playing)
         };
         self.effects.extend(needs_frame.then_some(Effect::Frame));
         (redraw, std::mem::take(&mut self.effects))

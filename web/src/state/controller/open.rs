@@ -155,7 +155,7 @@ impl<P: Pictures> Controller<P> {
         match scene {
             Ok(player) => {
                 if self.load(model, &header, Some(PLAIN)) {
-                    model.show_example(player);
+                    model.act_for_reader(|own| *own = player);
                     model.compare(false);
                     (self.desk.pane, self.desk.tab) = (pane, Tab::Story);
                     self.desk.shows_clients = example.shows_clients;

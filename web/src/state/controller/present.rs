@@ -24,6 +24,8 @@ pub(crate) struct Presenting {
     export: Option<(Option<Lecture>, Playback, Following)>,
     /// The comparison that has made room for the picture.
     comparison: Option<(bool, Option<u32>)>,
+    /// Whether the screen is black. Time stands still meanwhile.
+    pub(crate) is_blank: bool,
 }
 
 impl Presenting {
@@ -41,6 +43,8 @@ impl<P: Pictures> Controller<P> {
         action: Action,
     ) -> Option<Action> {
         match action {
+            // The log itself reports how many columns fit, also into a slide.
+            Action::LogWindow(_) => return Some(action),
             Action::Present(Wish::Slide(number)) if self.presenting.is_exporting() => {
                 self.turn(model, |lecture, model| {
                     lecture.show(model, number.saturating_sub(1));
@@ -62,6 +66,13 @@ impl<P: Pictures> Controller<P> {
         let Some(lecture) = &self.presenting.lecture else {
             return Some(action);
         };
+        // As in other slide shows, the next key only brings the picture back, so a lecturer cannot act unseen.
+        if std::mem::take(&mut self.presenting.is_blank) {
+            model.playback.forget();
+            return None;
+        }
+        lecture.stay_ahead(model);
+        let last = lecture.steps.len().saturating_sub(1);
         let rests = lecture.is_followed(model) && !lecture.is_playing(model);
         let go_on = |lecture: &mut Lecture, model: &mut Model| {
             lecture.go_on(model, !host.prefers_stills());
@@ -74,6 +85,17 @@ impl<P: Pictures> Controller<P> {
             Action::PreviousNote | Action::StepBack | Action::PreviousTurn => {
                 self.turn(model, Lecture::go_back);
             }
+            Action::Present(Wish::FirstStep) => {
+                self.turn(model, |lecture, model| lecture.show(model, 0));
+            }
+            Action::Present(Wish::LastStep) => {
+                self.turn(model, |lecture, model| lecture.show(model, last));
+            }
+            Action::Present(Wish::Start) => self.effects.push(Effect::Present(true)),
+            Action::Present(Wish::Blank) => self.presenting.is_blank = true,
+            // Only letters send these actions here, and a remote or a sleeve may press a letter.
+            Action::Do(_) | Action::Branch | Action::Live
+                if self.desk.selected_server().is_none() => {}
             Action::Close if self.desk.is_clear() => self.leave(model),
             _ => return Some(action),
         }
@@ -115,23 +137,38 @@ impl<P: Pictures> Controller<P> {
         if self.desk.face != Face::Laboratory || self.presenting.lecture.is_some() {
             return;
         }
+        let is_opening = model.opening().is_some();
+        let bookmark = model.keeping.as_mut().map(|keeping| &mut keeping.bookmark);
+        let bookmark = match bookmark {
+            // `follow_lecture` enters when the run is there.
+            Some(Some(_)) if is_opening => return,
+            bookmark => bookmark.and_then(Option::take),
+        };
         model.store();
         self.clear_stage(model);
-        self.presenting.lecture = Some(Lecture::prepare(model, *wish == Wish::Enter));
+        self.presenting.lecture = Some(match bookmark {
+            Some(bookmark) => Lecture::resume(model, bookmark),
+            None => Lecture::prepare(model, *wish == Wish::Enter),
+        });
         self.turn(model, |_, _| {});
         self.effects.push(Effect::Present(true));
     }
 
     fn leave(&mut self, model: &mut Model) {
         if let Some(lecture) = self.presenting.lecture.take() {
+            self.presenting.is_blank = false;
             lecture.end(model);
             self.restore_comparison(model);
             self.effects.push(Effect::Present(false));
         }
     }
 
-    /// Presents the run that has taken the place of the lecture's.
+    /// Presents the run that has taken the place of the lecture's, or that was presented before a reload.
     pub(super) fn follow_lecture(&mut self, model: &mut Model) {
+        let keeping = model.keeping.as_ref();
+        if !self.is_first_frame && keeping.is_some_and(|keeping| keeping.bookmark.is_some()) {
+            self.enter(model, &Wish::Open);
+        }
         let lecture = self.presenting.lecture.as_ref();
         if lecture.is_some_and(|lecture| lecture.run != model.number()) {
             self.presenting.comparison = None;
@@ -145,11 +182,10 @@ impl<P: Pictures> Controller<P> {
     /// Lets a step's own words head the picture, with the first sentence large. Without any, the clients' picture has its lesson.
     pub(super) fn tell_step(&self, model: &Model, taken: &mut Snapshot) {
         let lecture = self.presenting.lecture.as_ref();
-        if let Some((text, is_harm)) = lecture.and_then(|lecture| lecture.headline(model)) {
-            let ends = [". ", "? "].into_iter().filter_map(|end| text.find(end));
-            let (first, rest) = text.split_at(ends.min().map_or(text.len(), |end| end + 1));
-            let lines = [first, rest.trim()].into_iter();
-            taken.state = (lines.filter(|line| !line.is_empty()))
+        let is_client = |id| self.view.clients.iter().any(|client| client.id == id);
+        let headline = lecture.and_then(|lecture| lecture.headline(model, is_client));
+        if let Some((lines, is_harm)) = headline {
+            taken.state = (lines.iter().filter(|line| !line.is_empty()))
                 .map(|line| Sentence::of_system(Urgency::Calm, Part::of_text(line)))
                 .collect();
             taken.leads_with_harm = is_harm;
@@ -173,7 +209,9 @@ impl<P: Pictures> Controller<P> {
                 "Open Share, and make slides of the copy behind its link.",
             );
         }
-        (self.desk.dialog, self.presenting.range) = (None, None);
+        self.desk.dialog = None;
+        self.presenting.range = None;
+        self.presenting.is_blank = false;
         model.look_away();
         let (earlier, following) = (
             self.presenting.lecture.clone(),

@@ -21,6 +21,7 @@ impl<P: Pictures> Controller<P> {
         if is_laboratory && !self.continues_export(model) {
             self.follow_runs(model, host);
             self.follow_lecture(model);
+            self.keep_run(model);
         }
         let is_unanswered = host.is_unanswered();
         if is_unanswered {

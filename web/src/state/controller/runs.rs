@@ -6,7 +6,7 @@ use quorumscope_core::script::Protocol;
 
 use super::{Controller, Effect, Host, Pictures};
 use crate::state::action::{Request, Tab, Timer};
-use crate::state::library::{Entry, Stamp};
+use crate::state::library::Entry;
 use crate::state::model::Model;
 use crate::state::pane::{CLIENTS, Pane};
 use crate::state::scenarios;
@@ -31,6 +31,8 @@ type Version = (u32, u32, usize, Option<u64>);
 pub(crate) struct RunMenu {
     /// Whether the browser has refused to store a run.
     pub(crate) is_refused: bool,
+    /// Why, until the reader dismisses that notice.
+    pub(crate) refusal: Option<&'static str>,
     pub(crate) can_undo: bool,
     pub(crate) can_redo: bool,
     pub(crate) has_changed_rule: bool,
@@ -44,7 +46,7 @@ pub(super) struct Storing {
     /// The version whose storing is done or planned.
     version: Version,
     /// What the tab's history was told last.
-    stamped: Option<(Stamp, bool)>,
+    stamped: Option<Effect>,
     /// How long the last storing took, in milliseconds.
     cost: f64,
 }
@@ -77,6 +79,11 @@ impl<P: Pictures> Controller<P> {
                 name: format!("{}.scope", model.player().header().protocol),
                 text: model.file(),
             }),
+            Request::SaveAllFiles => {
+                model.store();
+                let files = model.keeping.as_ref().map(|own| own.library.files());
+                self.effects.extend(files.map(Effect::SaveFiles));
+            }
             Request::EarlierRows => model.show_earlier_rows(),
             Request::Row(subject, nth) => model.picked_row = Some((subject, nth)),
         }
@@ -101,7 +108,7 @@ impl<P: Pictures> Controller<P> {
         });
     }
 
-    /// Lets the desk follow a run that was opened, and plans what has to be stored or replayed.
+    /// Lets the desk follow a run that was opened.
     pub(super) fn follow_runs(&mut self, model: &mut Model, host: &impl Host) {
         if model.follows() {
             self.run_menu = None;
@@ -141,36 +148,35 @@ impl<P: Pictures> Controller<P> {
             return;
         };
         menu.is_refused = keeping.library.is_refused();
+        menu.refusal = keeping.library.refusal;
         let pane = self
             .desk
             .shows_clients
             .then_some(CLIENTS)
             .or(self.desk.pane.map(Pane::word));
         (keeping.scenario, keeping.pane) = (self.desk.scenario, pane.map(str::to_owned));
-        if model.opening().is_some() {
-            self.storing.stamped = None;
-            self.start_timer(Timer::Replay, 0.0);
-        } else {
-            self.stamp(model);
-            self.plan_store(model);
-        }
     }
 
-    /// Has the tab's history name the run.
-    fn stamp(&mut self, model: &Model) {
-        let Some(keeping) = model.keeping.as_ref().filter(|own| own.library.stores) else {
+    /// Has the run stored, and the tab's history name it. A run that is being opened is replayed further instead.
+    pub(super) fn keep_run(&mut self, model: &Model) {
+        let Some(keeping) = model.keeping.as_ref().filter(|_| !model.follows()) else {
             return;
         };
-        let stamp = keeping.library.stamp.clone();
-        let has_left_address = !keeping.is_addressed || model.player().is_edited();
-        let stamped = Some((stamp.clone(), has_left_address));
-        if self.storing.stamped != stamped {
-            self.storing.stamped = stamped;
-            self.effects.push(Effect::Stamp {
-                stamp,
-                has_left_address,
-            });
+        if model.opening().is_some() {
+            self.storing.stamped = None;
+            return self.start_timer(Timer::Replay, 0.0);
         }
+        let lecture = self.presenting.lecture.as_ref();
+        let stamp = Effect::Stamp {
+            stamp: keeping.library.stamp.clone(),
+            has_left_address: !keeping.is_addressed || model.player().is_edited(),
+            bookmark: (lecture.map(|lecture| lecture.bookmark(model))).or(keeping.bookmark),
+        };
+        if keeping.library.stores && self.storing.stamped.as_ref() != Some(&stamp) {
+            self.storing.stamped = Some(stamp.clone());
+            self.effects.push(stamp);
+        }
+        self.plan_store(model);
     }
 
     fn plan_store(&mut self, model: &Model) {

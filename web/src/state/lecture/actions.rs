@@ -21,11 +21,13 @@ const SHORT_HORIZON: Duration = Duration::from_millis(250);
 /// How long a step goes on after the servers' last key moment, so that a heartbeat tells the followers of it.
 const AFTERMATH: Duration = Duration::from_millis(70);
 
-pub(super) fn steps(player: &mut Player, example: Option<&'static Example>) -> Vec<Step> {
-    if let Some(example) = example {
-        complete(player, example);
-    }
-    let (commands, begun) = (player.commands().to_vec(), player.end());
+/// The steps of the current branch. If no command follows the set-up, they begin at `begun`.
+pub(super) fn steps(
+    player: &mut Player,
+    example: Option<&'static Example>,
+    begun: Time,
+) -> Vec<Step> {
+    let commands = player.commands().to_vec();
     let mut place = example.map_or(0, |example| example.set_up(player).0.len());
     let last = commands.last().map_or(begun, |timed| timed.at);
     let is_slow = commands.last().is_some_and(silences_client)
@@ -95,7 +97,7 @@ fn horizon(player: &Player, awaits_expiry: bool) -> Duration {
 }
 
 /// Does the acts of an example that the reader has not done yet, each when the previous one is over.
-fn complete(player: &mut Player, example: &'static Example) {
+pub(super) fn complete(player: &mut Player, example: &'static Example) {
     for _ in example.labels() {
         if let Some(last) = player
             .commands()

@@ -4,13 +4,17 @@
 //! opens a branch and leaves the steps as they are.
 
 mod actions;
+mod bookmark;
+mod sentences;
 mod words;
 
 use quorumscope_core::history::{Player, Position, Stop};
+use quorumscope_core::ids::ClientId;
 use quorumscope_core::search::{Account, StepRole};
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::sentence;
 
+pub(crate) use self::bookmark::Bookmark;
 use super::model::Model;
 use crate::svg::maths;
 
@@ -30,6 +34,12 @@ pub enum Wish {
     /// Present from the first step, as a link does.
     Open,
     Leave,
+    /// Fill the screen, as a remote's F5 asks.
+    Start,
+    /// Blank the screen, or show it again.
+    Blank,
+    FirstStep,
+    LastStep,
     /// Make slides of the steps from the first to the last number, or of all.
     Export(Format, Option<(usize, usize)>),
     /// The browser wants to see the slide with this number.
@@ -56,6 +66,8 @@ pub(crate) struct Step {
     pub(crate) action: Option<String>,
     /// The author's or the search's words. Without any, the laboratory's headline tells the outcome.
     text: Option<String>,
+    /// The search's reason, which stands below its words.
+    reason: Option<String>,
     /// The answers to a question, each with its verdict once that is known.
     pub(crate) choices: Vec<(String, Option<bool>)>,
     is_harm: bool,
@@ -68,6 +80,7 @@ impl Step {
             at,
             action,
             text: None,
+            reason: None,
             choices: Vec::new(),
             is_harm: false,
         }
@@ -88,6 +101,8 @@ pub(crate) struct Lecture {
     /// The number of the run, and the branch that has the steps.
     pub(crate) run: u32,
     branch: u32,
+    /// The end of that branch before it was played ahead. A run without commands has its first step there.
+    begun: Time,
     /// Where the lecture has left the run. If the run is elsewhere, the lecturer has taken over.
     at: Option<Position>,
     /// While the step plays: the time of its last frame, which is `f64::MAX` before the first.
@@ -115,6 +130,7 @@ impl Lecture {
             place: 0,
             run: model.number(),
             branch: model.current_branch(),
+            begun: player.end(),
             at: None,
             flight: None,
             unplayed: None,
@@ -124,12 +140,22 @@ impl Lecture {
 
     /// Finds the steps of the current branch. With `resumes`, it shows the step at which the run stood, and else the first.
     pub(crate) fn prepare(model: &mut Model, resumes: bool) -> Self {
+        let stood = model.player().position();
+        let mut lecture = Self::of_branch(model, model.player().end());
+        let steps = &lecture.steps;
+        let place = steps.iter().position(|step| step.at == stood);
+        let place = place.filter(|place| resumes && place + 1 < steps.len());
+        lecture.show(model, place.unwrap_or(0));
+        lecture
+    }
+
+    /// Plays the current branch ahead, and finds its steps.
+    fn of_branch(model: &mut Model, begun: Time) -> Self {
         if model.follows() {
             return Self::of_instant(model);
         }
         let (account, example) = (model.account().cloned(), model.example());
         let player = model.player_mut();
-        let stood = player.position();
         let is_told = is_told(player);
         let unplayed = is_told.then(|| player.clone());
         words::play_script(player, |player| _ = player.go_on());
@@ -139,18 +165,30 @@ impl Lecture {
             None => Vec::new(),
         };
         if steps.is_empty() {
-            steps = actions::steps(player, example);
+            if let Some(example) = example {
+                model.act_for_reader(|player| actions::complete(player, example));
+            }
+            steps = actions::steps(model.player_mut(), example, begun);
         }
+        let player = model.player_mut();
         run_until(player, player.end() + INSTANT);
-        let place = steps.iter().position(|step| step.at == stood);
-        let place = place.filter(|place| resumes && place + 1 < steps.len());
-        let mut lecture = Self {
+        Self {
             steps,
+            begun,
             unplayed,
             ..Self::of_instant(model)
-        };
-        lecture.show(model, place.unwrap_or(0));
-        lecture
+        }
+    }
+
+    /// Keeps the branch of the steps ahead of a run that has played past them, so that an action still opens a branch.
+    pub(crate) fn stay_ahead(&self, model: &mut Model) {
+        let is_at_end = self.branch == model.current_branch() && model.player().is_live();
+        if is_at_end && !self.steps.is_empty() {
+            let player = model.player_mut();
+            let here = player.position();
+            run_until(player, player.end() + INSTANT);
+            player.go_to(here);
+        }
     }
 
     /// Whether the run is where the steps have put it.
@@ -160,7 +198,9 @@ impl Lecture {
 
     /// Whether the run is a script that was played through, and nothing more.
     pub(crate) fn is_played_ahead(&self, model: &Model) -> bool {
-        self.unplayed.is_some() && self.acts == model.acts
+        let branches = model.player().branches().len();
+        let unplayed = self.unplayed.as_ref();
+        self.acts == model.acts && unplayed.is_some_and(|old| old.branches().len() == branches)
     }
 
     /// Where the actions of the shown step begin. The first step has only set the scene.
@@ -233,15 +273,27 @@ impl Lecture {
         self.at = Some(player.position());
     }
 
-    /// The words that take the place of the headline, and whether they tell of harm. A step that plays hides its outcome.
-    pub(crate) fn headline(&self, model: &Model) -> Option<(String, bool)> {
+    /// The large and the small words that take the place of the headline, and whether they tell of harm. A step that plays
+    /// hides its outcome.
+    pub(crate) fn headline(
+        &self,
+        model: &Model,
+        is_client: impl Fn(ClientId) -> bool,
+    ) -> Option<([String; 2], bool)> {
         let step = self.steps.get(self.place)?;
-        let told = |step: &Step| Some((step.text.clone()?, step.is_harm));
+        let told = |step: &Step| {
+            let text = step.text.as_deref()?;
+            let (large, small) = match &step.reason {
+                Some(reason) => (text, reason.as_str()),
+                None => sentences::split_first(text, &is_client),
+            };
+            Some(([large.to_owned(), small.to_owned()], step.is_harm))
+        };
         match self.flight {
             _ if !self.is_followed(model) => None,
             None => told(step),
             Some(_) => told(&self.steps[self.place - 1])
-                .or_else(|| Some((sentence(step.action.as_ref()?), false))),
+                .or_else(|| Some(([sentence(step.action.as_ref()?), String::new()], false))),
         }
     }
 
@@ -251,10 +303,9 @@ impl Lecture {
         if is_followed {
             model.pause();
         }
-        let branches = model.player().branches().len();
-        let unplayed = (self.unplayed).filter(|_| is_followed && self.acts == model.acts);
         // What the lecturer has done on the spot exists only in the run that was played through.
-        if let Some(mut player) = unplayed.filter(|old| old.branches().len() == branches) {
+        let is_untouched = is_followed && self.is_played_ahead(model);
+        if let Some(mut player) = self.unplayed.filter(|_| is_untouched) {
             let to = model.player().position();
             player.go_to(to);
             while player.position() < to && player.go_on() {
@@ -281,9 +332,9 @@ fn of_account(player: &mut Player, account: &Account) -> Vec<Step> {
     let start = position(player, just_before(first.min(acted)), 0);
     let mut steps = vec![Step::new(start, start, None)];
     for told in &account.steps {
-        let reason = told.reason.as_deref().unwrap_or_default();
         steps.push(Step {
-            text: Some(format!("{} {reason}", told.text)),
+            text: Some(told.text.clone()),
+            reason: told.reason.clone(),
             is_harm: told.role == StepRole::Harm,
             ..step_to(player, told.time, usize::MAX)
         });

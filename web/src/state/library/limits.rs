@@ -1,64 +1,54 @@
-//! Which runs make room for another. A viewed run never displaces a run in which the reader has acted.
-//!
-//! The two kinds have separate limits. Only the browser's quota is common to both, and there the viewed runs give way.
+//! Which runs make room for another. Only viewed runs ever do: a run in which the reader has acted stays until the reader
+//! removes it.
 
-use super::record::{self, Head, Record, Unreadable};
+use super::record::{self, Record};
 use crate::browser::storage::{Refusal, Store};
 
-/// The most runs of each kind in a store. The oldest go first.
-pub(crate) const MAX_RUNS: usize = 20;
+/// The most viewed runs in a store. The oldest go first.
+pub(crate) const MAX_VIEWED_RUNS: usize = 20;
 /// The most bytes of one run, and of all viewed runs of a store.
 pub(crate) const MAX_RUN_BYTES: usize = 1_000_000;
-/// The most bytes of the other runs. Browsers give a site about five million, and the course needs some.
-const MAX_ACTED_BYTES: usize = 2_000_000;
 
-/// A run in the browser's storage. The order is that of removal: the viewed runs first, and then by age.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Stored {
-    has_acted: bool,
-    saved: u64,
-    name: String,
+/// A stored run in which the reader has not acted.
+pub(super) struct Viewed {
+    pub(super) name: String,
+    pub(super) record: Record,
     text: String,
 }
 
-impl Stored {
-    /// `None` for the run of a later release, which is never counted or removed.
-    fn read((name, text): (String, String)) -> Option<Self> {
-        let head = match record::read::<Head>(&text) {
-            Err(Unreadable::Later(_)) => return None,
-            head => head.unwrap_or_default(),
-        };
-        let by_its_run = || record::read::<Record>(&text).map_or(true, |old| old.has_acted());
-        Some(Self {
-            has_acted: head.acted.unwrap_or_else(by_its_run),
-            saved: head.saved,
-            name,
-            text,
-        })
-    }
+/// The viewed runs of a store, the oldest first. A text that cannot be read is never among them.
+pub(super) fn viewed_runs(store: &Store) -> Vec<Viewed> {
+    let read = |(name, text): (String, String)| {
+        let record = record::read_viewed(&text)?;
+        Some(Viewed { name, record, text })
+    };
+    let mut viewed: Vec<_> = store.all().into_iter().filter_map(read).collect();
+    viewed.sort_by_key(|run| run.record.head.saved);
+    viewed
 }
 
-/// Stores a run, and then removes the oldest runs of its kind beyond the limits. Returns how many of those went, or why
-/// the text is only in memory.
+/// Stores a run, and removes the viewed runs that are in its way. The error says why the text is only in memory.
 pub(super) fn put(
     store: &mut Store,
     name: &str,
     text: &str,
     has_acted: bool,
-) -> Result<usize, &'static str> {
+) -> Result<(), &'static str> {
     if text.len() > MAX_RUN_BYTES {
         store.remember(name, text);
         return Err("its scripts have more than 1 MB");
     }
-    let others = store.stored().into_iter();
-    let others = others.filter(|(other, _)| other != name);
-    let mut others: Vec<_> = others.filter_map(Stored::read).collect();
-    others.sort_unstable();
+    // Most calls end here, so their cost does not grow with the number of stored runs.
+    if has_acted && store.set(name, text).is_ok() {
+        return Ok(());
+    }
+    let mut others = viewed_runs(store);
+    others.retain(|other| other.name != name);
     let mut yielded = 0;
     while let Err(refusal) = store.set(name, text) {
-        let Some(viewed) = others.get(yielded).filter(|other| !other.has_acted) else {
+        let Some(viewed) = others.get(yielded) else {
             // Their room has not helped, so the viewed runs return to it.
-            for viewed in &others[..yielded] {
+            for viewed in &others {
                 let _ = store.set(&viewed.name, &viewed.text);
             }
             return Err(match refusal {
@@ -69,20 +59,14 @@ pub(super) fn put(
         store.remove(&viewed.name);
         yielded += 1;
     }
-    let max_bytes = if has_acted {
-        MAX_ACTED_BYTES
-    } else {
-        MAX_RUN_BYTES
-    };
-    let alike = others[yielded..].iter().rev();
-    let alike = alike.filter(|other| other.has_acted == has_acted);
-    let (mut bytes, mut removed) = (text.len(), 0);
-    for (place, other) in alike.enumerate() {
-        bytes += other.text.len();
-        if place + 1 >= MAX_RUNS || bytes > max_bytes {
-            store.remove(&other.name);
-            removed += 1;
+    if !has_acted {
+        let mut bytes = text.len();
+        for (place, other) in others[yielded..].iter().rev().enumerate() {
+            bytes += other.text.len();
+            if place + 1 >= MAX_VIEWED_RUNS || bytes > MAX_RUN_BYTES {
+                store.remove(&other.name);
+            }
         }
     }
-    Ok(removed)
+    Ok(())
 }

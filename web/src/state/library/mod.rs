@@ -7,18 +7,18 @@
 mod limits;
 pub(crate) mod record;
 
+use std::collections::BTreeMap;
+
 use quorumscope_core::script::Protocol;
 use quorumscope_core::spec::Ability;
 
-use self::limits::put;
-pub(crate) use self::limits::{MAX_RUN_BYTES, MAX_RUNS};
+pub(crate) use self::limits::{MAX_RUN_BYTES, MAX_VIEWED_RUNS};
+use self::limits::{put, viewed_runs};
 use self::record::{Head, Record, Unreadable};
-use super::model::Notice;
 use crate::browser::storage::Store;
 use crate::browser::{Date, Math};
 
 const PREFIX: &str = "quorumscope.run:";
-const LIMITS: &str = "This browser keeps at most 20 runs in which you have acted, and 2\u{a0}MB of them. To keep a run for good";
 
 /// One of the recent runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -48,8 +48,10 @@ pub(crate) struct Library {
     last: Option<Record>,
     /// See [`Head::acted`].
     has_acted: bool,
-    /// The reason that the reader has been given for this run not being stored.
-    told: Option<&'static str>,
+    /// The runs with acts that the browser has refused, by their names, each with the reason. They are only in memory.
+    refused: BTreeMap<String, &'static str>,
+    /// Why the latest of them was refused, until the reader dismisses that notice.
+    pub(crate) refusal: Option<&'static str>,
 }
 
 fn new_name() -> String {
@@ -80,7 +82,8 @@ impl Library {
             stamp: Stamp::default(),
             last: None,
             has_acted: false,
-            told: None,
+            refused: BTreeMap::new(),
+            refusal: None,
         };
         library.begin_run();
         library
@@ -94,7 +97,8 @@ impl Library {
     /// From now on, another run is stored.
     pub(crate) fn begin_run(&mut self) {
         let slot = new_name();
-        (self.stamp, self.last, self.told) = (Stamp { slot, id: None }, None, None);
+        self.stamp = Stamp { slot, id: None };
+        self.last = None;
         self.has_acted = false;
     }
 
@@ -114,14 +118,12 @@ impl Library {
         self.continue_run(None, &record.text(), record);
     }
 
+    pub(crate) const fn has_acted(&self) -> bool {
+        self.has_acted
+    }
+
     /// Stores the run that is shown. It is listed once the reader has acted or typed its logs, or else when it `is_left`.
-    /// Returns what the reader has yet to be told.
-    pub(crate) fn store(
-        &mut self,
-        mut record: Record,
-        has_typed_logs: bool,
-        is_left: bool,
-    ) -> Option<Notice> {
+    pub(crate) fn store(&mut self, mut record: Record, has_typed_logs: bool, is_left: bool) {
         let listed = self.stamp.id.as_ref().and_then(|id| self.shared.get(id));
         let has_new_acts = |later: &Record| {
             self.last
@@ -144,9 +146,9 @@ impl Library {
         }
         record.head.id.clone_from(&self.stamp.id);
         record.head.acted = Some(self.has_acted);
-        let id = (self.stamp.id.as_ref()).filter(|_| is_new || is_listed && !is_taken);
+        let id = (self.stamp.id.clone()).filter(|_| is_new || is_listed && !is_taken);
         if self.last.as_ref() == Some(&record) && (id.is_none() || listed.is_some()) {
-            return None;
+            return;
         }
         self.last = Some(record.clone());
         record.head.saved = now();
@@ -156,35 +158,35 @@ impl Library {
             self.tab.remove(&self.stamp.slot);
             self.tab.remember(&self.stamp.slot, &text);
         }
-        let (title, advice) = match put(&mut self.shared, id?, &text, self.has_acted) {
-            _ if !self.has_acted => return None,
-            Ok(0) => return None,
-            Ok(1) => (
-                "Your oldest run was removed to make room for this one.".to_owned(),
-                LIMITS,
-            ),
-            Ok(removed) => (
-                format!("Your {removed} oldest runs were removed to make room for this one."),
-                LIMITS,
-            ),
-            Err(why) if !self.stores || self.told.replace(why) == Some(why) => return None,
-            Err(why) => (format!("Your run cannot be stored: {why}."), "To keep it"),
-        };
-        let errors = vec![format!("{advice}, choose “Save as a file” under “More”.")];
-        Some(Notice { title, errors })
+        match id {
+            Some(id) if self.has_acted => self.list_acted(id, &text),
+            // A viewed run can be opened again where it came from, so a refusal needs no notice.
+            Some(id) => _ = put(&mut self.shared, &id, &text, false),
+            None => {}
+        }
+    }
+
+    /// Puts a run with acts among the recent runs, and notes whether the browser has taken it.
+    fn list_acted(&mut self, id: String, text: &str) {
+        match put(&mut self.shared, &id, text, true) {
+            Ok(()) => _ = self.refused.remove(&id),
+            Err(why) if self.stores && self.refused.insert(id, why) != Some(why) => {
+                self.refusal = Some(why);
+            }
+            Err(_) => {}
+        }
+        self.refusal.take_if(|_| self.refused.is_empty());
     }
 
     /// A link that is viewed twice needs only one entry.
     fn unlist_earlier_view(&mut self, record: &Record) {
-        let is_same = |other: Record| {
-            !other.has_acted()
-                && other.run.source() == record.run.source()
+        for viewed in viewed_runs(&self.shared) {
+            let other = &viewed.record;
+            let is_same = other.run.source() == record.run.source()
                 && other.run.has_same_acts(&record.run)
-                && other.head.last == record.head.last
-        };
-        for (id, text) in self.shared.all() {
-            if record::read(&text).is_ok_and(is_same) {
-                self.shared.remove(&id);
+                && other.head.last == record.head.last;
+            if is_same {
+                self.shared.remove(&viewed.name);
             }
         }
     }
@@ -232,12 +234,33 @@ impl Library {
         entries
     }
 
-    /// Takes a run off the list, and out of this tab.
+    /// The name and the text of a file for each run in which the reader has acted, the oldest first.
+    pub(crate) fn files(&self) -> Vec<(String, String)> {
+        let texts = self.shared.all().into_values();
+        let records = texts.filter_map(|text| record::read::<Record>(&text).ok());
+        let mut records: Vec<_> = records.filter(Record::has_acted).collect();
+        records.sort_by_key(|record| record.head.saved);
+        let file = |(number, record): (usize, &Record)| {
+            // The stored name of the protocol is not checked, and must not become a path.
+            let protocol = record.head.protocol().map_or("run", Protocol::name);
+            Some((format!("{number:03}-{protocol}.scope"), record.file()?))
+        };
+        (1..).zip(&records).filter_map(file).collect()
+    }
+
+    /// Takes a run off the list, and out of this tab. The runs that were refused may now fit.
     pub(crate) fn remove(&mut self, id: &str) {
         self.shared.remove(id);
         for (slot, text) in self.tab.all() {
             if record::read::<Head>(&text).is_ok_and(|head| head.id.as_deref() == Some(id)) {
                 self.tab.remove(&slot);
+            }
+        }
+        self.refused.remove(id);
+        self.refusal.take_if(|_| self.refused.is_empty());
+        for id in self.refused.clone().into_keys() {
+            if let Some(text) = self.shared.get(&id) {
+                self.list_acted(id, &text);
             }
         }
     }

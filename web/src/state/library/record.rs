@@ -93,6 +93,16 @@ pub(crate) fn read<T: DeserializeOwned>(text: &str) -> Result<T, Unreadable> {
     }
 }
 
+/// Reads the record of a run in which the reader has not acted.
+pub(super) fn read_viewed(text: &str) -> Option<Record> {
+    // Hundreds of the reader's runs need not be parsed. No script can hold these letters, because JSON escapes its quotes.
+    if text.contains(r#""acted":true"#) {
+        return None;
+    }
+    let record: Record = read(text).ok()?;
+    (!record.has_acted()).then_some(record)
+}
+
 impl Record {
     pub(crate) fn text(&self) -> String {
         serde_json::to_string(self).expect("a record holds only texts, numbers and lists")
@@ -106,7 +116,12 @@ impl Record {
 
     /// The title of the run's script, or else its first question.
     pub(crate) fn subject(&self) -> Option<String> {
-        let mut steps = script::parse(self.run.source()).ok()?.steps.into_iter();
+        let source = self.run.source();
+        // My runs asks this of every stored run, and most have neither.
+        if !source.contains("title") && !source.contains("ask") {
+            return None;
+        }
+        let mut steps = script::parse(source).ok()?.steps.into_iter();
         steps.find_map(|step| match step.value {
             Step::Title(text) | Step::Ask { question: text, .. } => Some(text),
             _ => None,
@@ -117,6 +132,12 @@ impl Record {
     pub(crate) fn trailer(&self, script: &str) -> String {
         let packed = link::encode(&format!("{}\n{script}", self.text()));
         format!("{TRAILER}{packed}\n")
+    }
+
+    /// The file of a stored run, without a replay.
+    pub(crate) fn file(&self) -> Option<String> {
+        let script = self.run.script()?;
+        Some(format!("{script}{}", self.trailer(script)))
     }
 
     /// The run in the comment at the end of a file, if there is such a comment. The error says why it is of no use.
@@ -137,7 +158,9 @@ impl Record {
         Some(match read(record) {
             Err(unreadable) => Err(unreadable.reason()),
             Ok(record) if printed(script) == printed(file) => Ok(record),
-            Ok(_) => Err("The script was edited after the file was saved.".into()),
+            Ok(_) => Err(
+                "The script was edited after the file was saved, or has other settings now.".into(),
+            ),
         })
     }
 }

@@ -11,6 +11,7 @@ use super::Model;
 use super::opening::Opening;
 use crate::menus::examples;
 use crate::state::draft::{Draft, modernize};
+use crate::state::lecture::Bookmark;
 use crate::state::library::record::{Head, Record, VERSION, Watching};
 use crate::state::library::{Entry, Library, MAX_RUN_BYTES};
 use crate::state::pane::Pane;
@@ -30,6 +31,8 @@ pub(crate) struct Keeping {
     pub(super) opening: Option<Opening>,
     /// Whether a run that was opened is about to take this one's place.
     pub(super) is_replaced: bool,
+    /// Where Present stood before a reload, until the run is there again.
+    pub(crate) bookmark: Option<Bookmark>,
 }
 
 impl Model {
@@ -43,6 +46,7 @@ impl Model {
             is_fresh: false,
             opening: None,
             is_replaced: false,
+            bookmark: None,
         }));
     }
 
@@ -101,13 +105,19 @@ impl Model {
         self.has_given_logs() && self.is_scenario() && !self.is_built_in()
     }
 
-    /// Goes on with a copy of this run in which an example has set its scene. The reader has not acted in it yet.
-    pub(crate) fn show_example(&mut self, player: Player) {
-        self.player = player;
-        let record = self.record();
-        if let Some(keeping) = &mut self.keeping {
-            keeping.library.view_run(record);
+    /// Lets the page give commands of its own, such as an example's. A run that was only viewed stays so.
+    pub(crate) fn act_for_reader<T>(&mut self, act: impl FnOnce(&mut Player) -> T) -> T {
+        self.store();
+        let commands = self.player.commands().len();
+        let result = act(&mut self.player);
+        if self.set_aside.is_none() && self.player.commands().len() != commands {
+            let record = self.record();
+            let library = self.keeping.as_mut().map(|keeping| &mut keeping.library);
+            if let Some(library) = library.filter(|library| !library.has_acted()) {
+                library.view_run(record);
+            }
         }
+        result
     }
 
     fn record(&self) -> Record {
@@ -144,9 +154,8 @@ impl Model {
     /// Stores the run if it has changed. Returns whether that has given it a name, or the reader a notice.
     pub(crate) fn store(&mut self) -> bool {
         let news = |model: &Self| {
-            let keeping = model.keeping.as_ref();
-            let id = keeping.map(|keeping| keeping.library.stamp.id.clone());
-            (id, model.notices.len())
+            let library = &model.keeping.as_ref()?.library;
+            Some((library.stamp.id.clone(), library.refusal))
         };
         let before = news(self);
         self.store_as(false);
@@ -166,10 +175,8 @@ impl Model {
             return;
         }
         let record = self.record();
-        if let Some(keeping) = &mut self.keeping
-            && let Some(notice) = keeping.library.store(record, has_typed_logs, is_left)
-        {
-            self.notify(notice);
+        if let Some(keeping) = &mut self.keeping {
+            keeping.library.store(record, has_typed_logs, is_left);
         }
     }
 
@@ -179,7 +186,9 @@ impl Model {
             return None;
         }
         // The address is about to lose the link, so My runs becomes the only way back to its script.
-        let leaves_script = self.has_own_script() && self.player.source() != next_source;
+        let leaves_script = self.has_own_script()
+            && self.player.source() != next_source
+            && self.saved_run().is_none_or(|saved| saved.is_err());
         self.store_as((leaves_script || self.player.is_edited()) && !self.is_built_in());
         let mut keeping = self.keeping.take()?;
         keeping.library.begin_run();

@@ -1,12 +1,14 @@
-//! Opens a stored run or a file in the place of the run on the screen.
+//! Opens a text or a stored run in the place of the run on the screen.
 //!
 //! Opening is a replay, which can take long. It proceeds in slices, and the run on the screen stays until it is done.
 
 use quorumscope_core::history::Restorer;
 use quorumscope_core::script::Protocol;
+use quorumscope_core::time::Time;
 
 use super::{Model, Notice};
 use crate::browser::clock;
+use crate::input::settings::Attribute;
 use crate::state::library::record::{self, Record, Unreadable};
 use crate::state::library::{Library, Stamp};
 use crate::state::scenarios::SCENARIOS;
@@ -17,6 +19,21 @@ const FIRST_SLICE_MS: f64 = 200.0;
 const MOVES: u32 = 64;
 /// The most errors of a file that a notice lists.
 const MAX_ERRORS: usize = 5;
+
+/// How a text has reached the element. That decides where the reader meets its run, unless the text is a saved run.
+#[derive(Clone, Copy)]
+pub(crate) enum Way<'a> {
+    /// The run stands at its beginning.
+    Script,
+    /// The run begins where the attribute `start` says.
+    Start(&'a str),
+    /// A recording stands at this instant, or else at its end.
+    Link(Option<Time>),
+    /// A recording stands at its end, and any other script plays. The reader has chosen the file with this name.
+    File(&'a str),
+    /// The same for the file that the page's address names.
+    AddressedFile,
+}
 
 pub(super) struct Opening {
     replay: Replay,
@@ -44,7 +61,19 @@ enum Origin {
     List(String),
     /// The reader has chosen this protocol of the run's system.
     System(Protocol, String),
-    File,
+    Text {
+        is_addressed: bool,
+    },
+}
+
+impl Origin {
+    /// Whether the page's address has led to the run.
+    const fn is_addressed(&self) -> bool {
+        matches!(
+            self,
+            Self::History { .. } | Self::Text { is_addressed: true }
+        )
+    }
 }
 
 impl Replay {
@@ -72,17 +101,29 @@ impl Model {
         }
         let Some(text) = library.find(&stamp) else {
             if stamp.id.is_some() {
-                let why = "The browser has not kept it, or newer runs have taken its place.";
+                let why = "The browser has not kept it, or you have removed it.";
                 self.warn("Your run is no longer stored.", why);
             }
             return false;
         };
         let record = record::read::<Record>(&text);
-        if needs_source && (record.as_ref()).is_ok_and(|old| old.run.source() != self.source) {
+        if needs_source && (record.as_ref()).is_ok_and(|old| !self.is_source_of(old)) {
             return false;
         }
         let slot = stamp.slot;
         self.open_stored(record, Origin::History { slot, text })
+    }
+
+    /// Whether a stored run comes from this run's text. A file that was saved again may keep its source, so only the
+    /// reader's acts go before a change of the file.
+    fn is_source_of(&self, stored: &Record) -> bool {
+        match self.saved_run() {
+            Some(Ok(saved)) => {
+                saved.run.source() == stored.run.source()
+                    && (stored.has_acted() || stored.run == saved.run)
+            }
+            _ => stored.run.source() == self.source,
+        }
     }
 
     pub(crate) fn open_recent(&mut self, id: &str) {
@@ -115,30 +156,86 @@ impl Model {
         true
     }
 
-    /// Opens the text of a file. If it is of no use, a notice says why, and the run goes on untouched.
-    pub(crate) fn open_file(&mut self, name: &str, text: &str) {
-        let is_empty = text.trim().is_empty();
-        let mut model = match Self::read(text, &[]) {
-            Ok(_) if is_empty => return self.refuse_file(name, vec!["It is empty.".to_owned()]),
-            Ok(model) => model,
-            Err(notice) => return self.refuse_file(name, notice.errors),
-        };
-        let whole = Record::of_file(text)
-            .map(|record| Replay::of(record?).map_err(|unreadable| unreadable.reason()));
-        let lack = match whole {
-            Some(Ok(replay)) => return self.begin_opening(replay, Origin::File, None),
+    /// The run with all its branches, if this run's text is a file that the laboratory has saved.
+    pub(super) fn saved_run(&self) -> Option<Result<Record, String>> {
+        Record::of_file(&self.source)
+    }
+
+    /// Puts the run of a text in the place of this one. If the text is of no use, a notice says why, and this run goes on.
+    pub(crate) fn open_text(
+        &mut self,
+        text: &str,
+        attributes: &[Attribute],
+        way: Way<'_>,
+    ) -> Result<(), Notice> {
+        let mut next =
+            Self::read(text, attributes).map_err(|notice| self.refuse_text(notice, way))?;
+        // A figure has no branches, and an author who names an instant wants the script.
+        let names_instant = matches!(way, Way::Link(Some(_)))
+            || matches!(way, Way::Start(start) if !start.is_empty());
+        let wants_branches = crate::FULL && self.keeping.is_some() && !names_instant;
+        let saved = wants_branches.then(|| next.saved_run()).flatten();
+        let replay = saved.map(|record| Replay::of(record?).map_err(|why| why.reason()));
+        let is_addressed = matches!(way, Way::Link(_) | Way::AddressedFile);
+        let from = Origin::Text { is_addressed };
+        let lack = match replay {
+            Some(Ok(replay)) => {
+                self.begin_opening(replay, from, None);
+                return Ok(());
+            }
             Some(Err(why)) => Some(Notice {
                 title: "The other branches of this file are left out.".to_owned(),
                 errors: vec![why],
             }),
             None => None,
         };
-        model.let_undo_recording();
-        let replay = Replay {
-            restorer: Restorer::of_script(model.player),
-            of: Content::Script(model.source),
-        };
-        self.begin_opening(replay, Origin::File, lack);
+        if !matches!(way, Way::Script | Way::Start(_)) {
+            next.let_undo_recording();
+        }
+        if crate::FULL && matches!(way, Way::File(_) | Way::AddressedFile) {
+            let restorer = Restorer::of_script(next.player);
+            let of = Content::Script(next.source);
+            self.begin_opening(Replay { restorer, of }, from, lack);
+            return Ok(());
+        }
+        next.is_compared = self.is_compared;
+        self.replace(next);
+        self.pause();
+        self.notices.extend(lack);
+        match way {
+            Way::Start(start) => self.begin_at(start),
+            Way::Link(at) => {
+                self.meet(at);
+                self.mark_fresh(None, true);
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn refuse_text(&mut self, mut notice: Notice, way: Way<'_>) -> Notice {
+        if let Way::File(name) = way {
+            self.refuse_file(name, notice.errors.clone());
+        } else {
+            notice.title.push_str(" The run goes on as it was.");
+            self.notices = vec![notice.clone()];
+        }
+        notice
+    }
+
+    pub(crate) fn open_file(&mut self, name: &str, text: &str) {
+        if text.trim().is_empty() {
+            return self.refuse_file(name, vec!["It is empty.".to_owned()]);
+        }
+        // A notice has told the reader of any error.
+        let _ = self.open_text(text, &[], Way::File(name));
+    }
+
+    /// Opens the text that the laboratory began with as a file, if it is a saved run, or a recording that `is_file`.
+    /// Returns whether that run is coming.
+    pub(crate) fn open_source(&mut self, is_file: bool) -> bool {
+        let needs_replay = self.saved_run().is_some() || is_file && self.player.is_recording();
+        needs_replay && (self.open_text(&self.source.clone(), &[], Way::AddressedFile)).is_ok()
     }
 
     pub(crate) fn refuse_file(&mut self, name: &str, mut errors: Vec<String>) {
@@ -204,7 +301,7 @@ impl Model {
                     source,
                     ..Self::watching(player)
                 });
-                self.mark_fresh(None, false);
+                self.mark_fresh(None, opening.from.is_addressed());
                 if !is_recording {
                     self.begin_at("");
                     self.begin();
@@ -231,13 +328,13 @@ impl Model {
         self.other_branch = (watching.other_branch).filter(|other| (*other as usize) < branches);
         let file = record.head.scenario.as_deref();
         let scenario = SCENARIOS.iter().find(|known| Some(known.file) == file);
-        let is_addressed = matches!(from, Origin::History { .. });
+        let is_addressed = from.is_addressed();
         self.mark_fresh(scenario.map(|scenario| scenario.title), is_addressed);
         let (slot, text, protocol) = match from {
             Origin::History { slot, text } => (Some(slot), Some(text), None),
             Origin::List(text) => (None, Some(text), None),
             Origin::System(protocol, text) => (None, Some(text), Some(protocol)),
-            Origin::File => (None, None, None),
+            Origin::Text { .. } => (None, None, None),
         };
         if let Some(keeping) = &mut self.keeping {
             // A run without a chosen pane was stored in the servers' view.

@@ -192,7 +192,10 @@ impl Page {
             shift: key.starts_with("Shift+"),
             focus: Focus::Page,
         };
-        self.act(keys::action(press).expect("the key has a meaning"));
+        let presents = self.screen.presenting.lecture.is_some();
+        let in_present = keys::action_in_present(press).filter(|_| presents);
+        let action = in_present.or_else(|| keys::action(press));
+        self.act(action.expect("the key has a meaning"));
     }
 
     /// Changes the run as a call of the element's JavaScript API does.

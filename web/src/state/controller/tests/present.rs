@@ -1,10 +1,17 @@
 //! Present: the steps of each kind of run, the lecturer's own actions, and slides.
 
+use quorumscope_core::script::Protocol;
+use quorumscope_core::time::Time;
+use quorumscope_sample as sample;
+
 use super::guide::find_disaster;
 use super::page::Page;
-use crate::state::action::Action;
+use crate::menus::examples;
+use crate::state::action::{Action, Request};
 use crate::state::controller::Effect;
-use crate::state::lecture::{Format, Wish};
+use crate::state::lecture::{Bookmark, Format, Wish};
+use crate::state::model::Model;
+use crate::state::scenarios::SCENARIOS;
 
 const HEADLINE: &str = ".presenting .state p";
 const NEXT: &str = "[data-present=next]";
@@ -31,6 +38,28 @@ impl Page {
             steps.push((self.text(HEADLINE), self.text(NEXT)));
         }
         steps
+    }
+
+    /// Opens `address` anew in the same tab, as `static/element/runs.js` does after a reload.
+    fn reload(&mut self, address: &str) -> Self {
+        self.call(Model::store);
+        let stamp = self.effects.iter().rev().find_map(|effect| match effect {
+            Effect::Stamp {
+                stamp, bookmark, ..
+            } => Some((stamp.clone(), *bookmark)),
+            _ => None,
+        });
+        let (stamp, bookmark) = stamp.unwrap();
+        let mut page = Self::at(address);
+        assert!(page.call(|model| model.resume(stamp, false)));
+        let bookmark = bookmark.and_then(|bookmark| Bookmark::read(&bookmark.text()));
+        page.call(|model| model.keeping.as_mut().unwrap().bookmark = bookmark);
+        page
+    }
+
+    /// What the audience sees of a step.
+    fn slide(&self) -> (Vec<String>, String, Time) {
+        (self.texts(HEADLINE), self.text(".present-bar"), self.now())
     }
 
     fn asked_slides(&self) -> Option<(usize, usize)> {
@@ -190,6 +219,9 @@ fn slides_show_each_step_and_leave_the_run_as_it_was() {
     page.push("Share");
     page.click("[data-present=print]");
     assert_eq!(page.asked_slides(), Some((1, 5)));
+    let window = page.screen.desk.log.fitted(7, 3);
+    page.act(Action::LogWindow(window));
+    assert_eq!(page.screen.desk.log.count, 7);
     page.wish(Wish::Slide(4));
     page.press("r");
     page.reads(HEADLINE, "x = 2 is committed");
@@ -238,6 +270,7 @@ fn an_action_after_a_scenario_has_run_on_is_kept() {
     page.act(Action::Try(vec!["crash S1".into()]));
     page.click(NEXT);
     page.press("Escape");
+    page.act(Action::Switch(1));
     assert!(page.script().contains("crash S1"));
 }
 
@@ -272,7 +305,6 @@ fn the_last_step_of_an_example_is_headed_by_its_lesson() {
             3,
             "lock-delay of 1",
         ),
-        ("Configuration", 3, "/config"),
     ] {
         let mut page = Page::still();
         page.act(Action::Example(name));
@@ -280,6 +312,22 @@ fn the_last_step_of_an_example_is_headed_by_its_lesson() {
         let walked = page.walk();
         let (last, _) = walked.last().unwrap();
         assert!(walked.len() == steps && last.contains(lesson), "{walked:?}");
+    }
+}
+
+#[test]
+fn the_last_step_of_configuration_tells_that_b_has_followed() {
+    for seed in 1..=6 {
+        let mut page = Page::at(&format!("?paused&seed={seed}"));
+        page.act(Action::Example("Configuration"));
+        page.wish(Wish::Open);
+        let (last, _) = page.walk().pop().unwrap();
+        // The headline tells the latest outcome. With seed 1, the answer to A's write arrives after B has read the new value.
+        let expected = match seed {
+            1 => "A changes /config to \"red\". B's watch on /config fires",
+            _ => "B now uses \"red\"",
+        };
+        assert!(last.contains(expected), "seed {seed}: {last}");
     }
 }
 
@@ -370,11 +418,158 @@ fn a_reload_during_a_lecture_keeps_a_question_unanswered() {
     page.load(QUIZ);
     page.call(|model| model.meet(None));
     page.click("[data-present=enter]");
-    page.model.store();
-    let stamp = page.model.keeping.as_ref().unwrap().library.stamp.clone();
-    let mut reloaded = Page::still();
-    reloaded.call(|model| model.resume(stamp, false));
-    reloaded.until(|page| page.model.opening().is_none());
+    let mut reloaded = page.reload("?paused");
+    reloaded.press("Escape");
     assert_eq!(reloaded.model.player().commands().len(), 0);
     assert!(reloaded.model.asks());
+}
+
+/// A run of each kind, in Present.
+fn lectures() -> impl Iterator<Item = Page> {
+    let ways: [fn() -> Page; 5] = [
+        partition,
+        || Page::at("?paused"),
+        || Page::at("?paused&scenario=leader-crash"),
+        || {
+            let mut page = Page::still();
+            page.act(Action::Example("A watch fires once"));
+            page
+        },
+        || {
+            let mut page = Page::still();
+            page.load(QUIZ);
+            page
+        },
+    ];
+    ways.into_iter().map(|open| {
+        let mut page = open();
+        page.wish(Wish::Open);
+        page
+    })
+}
+
+#[test]
+fn a_reload_keeps_the_step_and_the_way_back_from_an_action_on_the_spot() {
+    for mut page in lectures() {
+        page.skip();
+        let step = page.slide();
+        let mut page = page.reload("?paused");
+        assert_eq!(page.slide(), step);
+
+        page.act(Action::Try(vec!["isolate S2".into()]));
+        page.advance(100);
+        let improvised = (page.script(), page.now());
+        let mut page = page.reload("?paused");
+        assert_eq!((page.script(), page.now()), improvised);
+        page.reads(NEXT, "Return to the steps");
+        page.click(NEXT);
+        assert_eq!(page.slide(), step);
+
+        let mut page = page.reload("?paused");
+        assert_eq!(page.slide(), step);
+        page.press("Escape");
+        assert_eq!(page.model.player().branches().len(), 2);
+        page.reload("?paused").lacks(".presenting");
+    }
+}
+
+#[test]
+fn a_remote_blanks_the_screen_and_starts_without_moving_the_run() {
+    let mut page = partition();
+    page.wish(Wish::Open);
+    page.skip();
+    let step = page.slide();
+    for (blank, back) in [(".", "."), ("b", "b"), ("B", "PageDown"), (".", "Escape")] {
+        page.press(blank);
+        page.see("[data-present=blank]");
+        page.press(back);
+        page.lacks("[data-present=blank]");
+        assert_eq!(page.slide(), step);
+    }
+    page.effects.clear();
+    page.press("F5");
+    assert!(page.effects.contains(&Effect::Present(true)));
+    assert_eq!(page.slide(), step);
+
+    page.press("PageDown");
+    page.press("b");
+    let blanked = page.now();
+    page.wait(500.0);
+    assert_eq!(page.now(), blanked);
+    page.press("b");
+    page.wait(100.0);
+    assert!(page.now() > blanked);
+
+    page.press("End");
+    page.reads(".place", "5 of 5");
+    page.press("Home");
+    page.reads(".place", "1 of 5");
+}
+
+#[test]
+fn a_letter_changes_the_cluster_only_while_a_server_is_selected() {
+    let mut page = partition();
+    page.wish(Wish::Open);
+    let before = page.model.player().archive();
+    for letter in ["c", "r", "t", "a", "f", "l", "R"] {
+        page.press(letter);
+        assert_eq!(page.model.player().archive(), before, "{letter}");
+    }
+    page.click("[data-server=S1]");
+    page.press("r");
+    page.reads(NEXT, "Return to the steps");
+}
+
+#[test]
+fn an_authors_words_stay_as_they_were_typed() {
+    let mut page = Page::still();
+    page.load("servers 3\nsay \"See Fig. 8 of the paper. S01 and S007 are labels.\"");
+    page.wish(Wish::Open);
+    assert_eq!(
+        page.texts(HEADLINE),
+        ["See Fig. 8 of the paper.", "S01 and S007 are labels."]
+    );
+}
+
+#[test]
+fn present_says_that_a_run_is_of_an_older_release() {
+    let mut page = Page::still();
+    page.load(
+        "protocol zab\nservers 3\nbehaviour 14\nat 1ms crash S1\nend 2ms digest 0000000000000001",
+    );
+    page.wish(Wish::Open);
+    page.see(".presenting [data-behaviour='14']");
+    page.reads(".presenting .notice", "ends it in another state");
+}
+
+#[test]
+fn opening_presenting_and_printing_the_gallery_leaves_one_run_with_actions() {
+    let (mut page, _) = Page::led();
+    page.push("Crash leader");
+    let script = page.script();
+    let protocols = Protocol::NAMES.iter().map(|(_, protocol)| *protocol);
+    let mut names: Vec<_> = protocols
+        .flat_map(examples::of)
+        .map(|example| example.name)
+        .collect();
+    names.sort_unstable();
+    names.dedup();
+    let entries = names.into_iter().map(Action::Example);
+    let entries = entries.chain(SCENARIOS.iter().map(Action::Scenario));
+    for entry in entries.step_by(sample::size(11, 1)) {
+        page.act(entry);
+        page.wish(Wish::Export(Format::Print, None));
+        page.wish(Wish::Exported);
+        page.wish(Wish::Enter);
+        page.press("End");
+        page.wish(Wish::Export(Format::Print, None));
+        page.wish(Wish::Exported);
+        page.wait(400.0);
+        page.wish(Wish::Leave);
+    }
+    let mut runs = page.model.recent_runs();
+    runs.retain(|run| run.head.as_ref().unwrap().acted != Some(false));
+    assert_eq!(runs.len(), 1, "{runs:?}");
+    page.act(Action::Runs(Request::Open(runs.remove(0).id)));
+    assert_eq!(page.script(), script);
 }

@@ -15,7 +15,6 @@ use crate::state::action::{Action, Favourite, Request, Tab};
 use crate::state::draft::Draft;
 use crate::state::inside::Wish;
 use crate::state::lecture;
-use crate::state::library::MAX_RUNS;
 use crate::state::library::record::{self, Record};
 use crate::state::scenarios::SCENARIOS;
 
@@ -228,13 +227,11 @@ fn random_actions_never_panic_undo_is_redone_and_no_run_with_actions_disappears(
         let protocol = PROTOCOLS[seed as usize % PROTOCOLS.len()];
         let mut page = Page::at(&format!("?paused&seed={seed}&protocol={protocol}"));
         page.advance(600);
-        // Fewer runs are replaced than the browser keeps, so none may make room.
-        let mut room = MAX_RUNS - 1;
         for _ in 0..60 {
             let action = match dice.below(10) {
                 0..4 => cluster_action(&page, &mut dice),
                 4..6 => history_action(&page, &mut dice),
-                6 if room > 0 => run_action(&mut page, &mut dice),
+                6 => run_action(&mut page, &mut dice),
                 _ => desk_action(&page, &mut dice),
             };
             let Some(action) = action else { continue };
@@ -246,7 +243,6 @@ fn random_actions_never_panic_undo_is_redone_and_no_run_with_actions_disappears(
             let (run, old) = (page.model.number(), page.model.player().clone());
             page.act(action);
             if page.model.number() != run {
-                room -= 1;
                 if old.is_edited() {
                     replaced += 1;
                     let reachable = reachable(&page);

@@ -1,11 +1,13 @@
 use std::collections::BTreeSet;
 
 use quorumscope_core::random::{Bits, Random, Stream};
-use quorumscope_core::script::Protocol;
+use quorumscope_core::script::{Protocol, link};
 
 use super::*;
 use crate::browser::fake::{Storage, WINDOW, Window};
-use crate::state::library::MAX_RUNS;
+use crate::state::lecture::Lecture;
+use crate::state::library::MAX_VIEWED_RUNS;
+use crate::state::model::Way;
 
 const BLANK: &str = "servers 1\n";
 
@@ -50,9 +52,22 @@ impl Tab {
 
     fn show_example(&mut self, seed: usize) {
         self.show(&format!("servers 1\nseed {seed}\n"), Some(PLAIN));
-        let mut scene = self.model.player.clone();
-        scene.run("client A create /scene").unwrap();
-        self.model.show_example(scene);
+        let example = examples::named("A watch fires once").unwrap();
+        let scene = self
+            .model
+            .act_for_reader(|player| example.set_scene(player));
+        scene.unwrap();
+    }
+
+    /// Enters Present, goes to a step, and leaves.
+    fn present(&mut self, place: usize) {
+        self.model.store();
+        let mut lecture = Lecture::prepare(&mut self.model, false);
+        self.model.is_played_ahead = lecture.is_played_ahead(&self.model);
+        lecture.show(&mut self.model, place);
+        self.model.store();
+        lecture.end(&mut self.model);
+        self.model.is_played_ahead = false;
     }
 
     /// Acts in a way that the stored text shows.
@@ -60,6 +75,10 @@ impl Tab {
         let line = format!("client B create /mine-{number}-");
         self.model.run(&line).unwrap();
         self.model.store();
+    }
+
+    fn library(&mut self) -> &mut Library {
+        &mut self.model.keeping.as_mut().unwrap().library
     }
 
     fn titles(&mut self) -> Vec<Option<String>> {
@@ -81,7 +100,7 @@ fn own_runs(storage: &Storage) -> Vec<(String, String)> {
 /// Opens a run in one of the ways that the laboratory has, without acting in it.
 fn look(tab: &mut Tab, number: usize, draw: &mut impl FnMut(usize) -> usize) {
     let recording = format!("servers 1\nseed {number}\nat 1ms crash S1\nend 2ms\n");
-    match draw(12) {
+    match draw(15) {
         0 => tab.follow_link(&recording),
         1 | 2 => tab.follow_link(&question(number)),
         3 => tab.model.answer(0),
@@ -110,13 +129,18 @@ fn look(tab: &mut Tab, number: usize, draw: &mut impl FnMut(usize) -> usize) {
                 tab.model.open_recent(&entries[draw(entries.len())].id);
             }
         }
-        _ => tab.reload(),
+        11 => tab.reload(),
+        12 => {
+            tab.show_example(number);
+            tab.present(draw(3));
+        }
+        _ => tab.present(draw(3)),
     }
     tab.model.store();
 }
 
 #[test]
-fn no_sequence_of_viewed_runs_displaces_a_run_with_acts() {
+fn no_run_with_acts_is_ever_removed_and_no_other_run_counts_as_one() {
     for (seed, quota) in [(1, None), (2, Some(12_000)), (3, Some(30_000))] {
         let mut random = Random::new(seed, Stream::Workload);
         let mut draw = |bound: usize| Bits(random.draw()).below(bound as u64) as usize;
@@ -141,16 +165,16 @@ fn no_sequence_of_viewed_runs_displaces_a_run_with_acts() {
             } else {
                 look(tab, step, &mut draw);
             }
-            // An own run goes only for the twenty-first, which may also come back from a tab's own storage.
             let after = keys();
-            let has_made_room = after.len() == MAX_RUNS && !after.is_subset(&before);
-            assert!(
-                before.is_subset(&after) || has_made_room,
-                "seed {seed}, step {step}"
-            );
-            assert!(local.items.borrow().len() <= 2 * MAX_RUNS);
+            assert!(before.is_subset(&after), "seed {seed}, step {step}");
+            let items = local.items.borrow();
+            let others = items.iter().filter(|(key, _)| !after.contains(*key));
+            let others = others.map(|(_, text)| serde_json::from_str::<Head>(text).unwrap());
+            let flags: Vec<_> = others.map(|head| head.acted).collect();
+            assert!(!flags.contains(&Some(true)), "seed {seed}, step {step}");
+            assert!(flags.len() <= MAX_VIEWED_RUNS);
         }
-        assert!(keys().len() >= 8, "seed {seed}");
+        assert!(keys().len() >= 5, "seed {seed}");
     }
 }
 
@@ -159,16 +183,160 @@ fn an_own_run_outlasts_21_questions_or_examples_and_the_list_shows_each_question
     let local = Storage::default();
     let mut tab = Tab::open(&local);
     tab.act(0);
-    (0..=MAX_RUNS).for_each(|number| tab.show_example(number));
-    for number in (0..=MAX_RUNS).chain([5, 0]) {
+    (0..=MAX_VIEWED_RUNS).for_each(|number| tab.show_example(number));
+    for number in (0..=MAX_VIEWED_RUNS).chain([5, 0]) {
         tab.follow_link(&question(number));
         assert_eq!(tab.model.notices(), []);
     }
     let titles = tab.titles();
     assert_eq!(titles[..2], [Some("Q5?".into()), Some("Q20?".into())]);
-    assert_eq!(titles.iter().collect::<BTreeSet<_>>().len(), MAX_RUNS + 1);
+    assert_eq!(
+        titles.iter().collect::<BTreeSet<_>>().len(),
+        MAX_VIEWED_RUNS + 1
+    );
     assert_eq!(own_runs(&local).len(), 1);
     assert_eq!(own_runs(&tab.window.session).len(), 1);
+}
+
+#[test]
+fn no_number_of_own_runs_displaces_the_first() {
+    let local = Storage::default();
+    let mut tab = Tab::open(&local);
+    for number in 0..3 * MAX_VIEWED_RUNS {
+        // Together these runs have 3 MB.
+        tab.show(&format!("{BLANK}# {}\n", "x".repeat(50_000)), Some(PLAIN));
+        tab.act(number);
+    }
+    assert_eq!(own_runs(&local).len(), 3 * MAX_VIEWED_RUNS);
+    assert_eq!(tab.library().refusal, None);
+}
+
+#[test]
+fn a_full_storage_keeps_its_runs_offers_all_as_files_and_takes_a_refused_run_once_there_is_room() {
+    let local = Storage {
+        quota: Some(3_000),
+        ..Storage::default()
+    };
+    let mut tab = Tab::open(&local);
+    let mut count = 0;
+    while tab.library().refusal.is_none() {
+        tab.model.new_run();
+        tab.act(count);
+        count += 1;
+    }
+    tab.model.new_run();
+    assert_eq!(tab.library().refusal, Some("the browser's storage is full"));
+    assert_eq!(own_runs(&local).len(), count - 1);
+
+    let files = tab.library().files();
+    assert_eq!(files.len(), count);
+    for (number, (name, text)) in files.iter().enumerate() {
+        let mut other = Tab::open(&Storage::default());
+        other.model.open_file(name, text);
+        assert_eq!(other.model.notices(), []);
+        assert!(other.model.script().contains(&format!("/mine-{number}-")));
+        assert!(other.model.player.is_edited());
+    }
+
+    let oldest = tab.model.recent_runs().pop().unwrap();
+    tab.library().remove(&oldest.id);
+    assert_eq!(tab.library().refusal, None);
+    let refused = format!("/mine-{}-", count - 1);
+    assert!(
+        own_runs(&local)
+            .iter()
+            .any(|(_, text)| text.contains(&refused))
+    );
+}
+
+/// A saved run with two branches, of which Redo returns to the first.
+fn saved_file(server: &str) -> String {
+    let mut model = Model::open("servers 3\n", &[]);
+    for line in [
+        "wait 400ms",
+        "crash S1",
+        "wait 50ms",
+        &format!("crash {server}"),
+        "wait 50ms",
+    ] {
+        model.run(line).unwrap();
+    }
+    model.undo(None);
+    model.file()
+}
+
+#[test]
+fn a_saved_run_opens_whole_however_its_text_arrives() {
+    let file = saved_file("S2");
+    let ways: [fn(&mut Model, &str); 5] = [
+        |model, text| model.open_file("run", text),
+        |model, text| model.load(text, &[]).unwrap(),
+        |model, text| model.open_text(text, &[], Way::Start("")).unwrap(),
+        |model, text| {
+            model
+                .load_fragment(&format!("#run={}", link::encode(text)))
+                .unwrap()
+        },
+        |model, text| {
+            *model = Model::open(text, &[]);
+            model.keep_runs(true);
+            assert!(model.open_source(false));
+        },
+    ];
+    let saved = Record::of_file(&file).unwrap().unwrap();
+    for (number, open) in ways.into_iter().enumerate() {
+        for text in [
+            file.clone(),
+            format!("\u{feff}{}", file.replace('\n', "\r\n")),
+        ] {
+            let mut tab = Tab::open(&Storage::default());
+            open(&mut tab.model, &text);
+            assert_eq!(tab.model.player.archive(), saved.run, "way {number}");
+            assert!(tab.model.player.can_redo(), "way {number}");
+            assert_eq!(tab.model.notices(), [], "way {number}");
+            assert_eq!(tab.titles(), [], "way {number}");
+        }
+    }
+}
+
+#[test]
+fn a_saved_run_with_other_settings_says_that_its_branches_are_left_out() {
+    let mut model = Model::open(&saved_file("S2"), &[("seed".into(), "9".into())]);
+    model.keep_runs(true);
+    assert!(model.open_source(false));
+    assert_eq!(model.player.branches().len(), 1);
+    assert!(
+        model
+            .notices()
+            .iter()
+            .any(|notice| notice.title.contains("left out"))
+    );
+}
+
+#[test]
+fn a_reload_keeps_the_acts_in_an_addressed_file_and_else_shows_the_file_as_it_is_now() {
+    let load = |window: &Window, file: &str| {
+        let mut tab = Tab::load(window.clone());
+        tab.model = Model::open(file, &[]);
+        tab.model.keep_runs(true);
+        tab
+    };
+    for (acts, server, resumes) in [
+        (true, "S2", true),
+        (false, "S2", true),
+        (false, "S3", false),
+    ] {
+        let window = Window::default();
+        let mut tab = load(&window, &saved_file("S2"));
+        tab.model.open_source(true);
+        if acts {
+            tab.act(0);
+        }
+        let stamp = tab.library().stamp.clone();
+        let mut reloaded = load(&window, &saved_file(server));
+        assert_eq!(reloaded.model.resume(stamp, true), resumes, "{server}");
+        assert_eq!(reloaded.model.script().contains("/mine-"), acts);
+    }
 }
 
 #[test]
@@ -188,7 +356,7 @@ fn typed_logs_are_listed_at_once_and_outlast_viewed_runs() {
     tab.show("servers 1\ngiven S1 log 1:typed=1\n", Some("A given state"));
     assert_eq!(tab.titles().len(), 1);
     tab.reload();
-    (0..=MAX_RUNS + 1).for_each(|number| tab.follow_link(&question(number)));
+    (0..=MAX_VIEWED_RUNS + 1).for_each(|number| tab.follow_link(&question(number)));
     let oldest = tab.model.recent_runs().pop().unwrap();
     tab.model.open_recent(&oldest.id);
     assert!(tab.model.source().contains("typed"));

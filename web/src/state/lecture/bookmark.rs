@@ -1,0 +1,63 @@
+//! The place in a lecture, which the tab's history keeps across a reload.
+
+use quorumscope_core::time::Time;
+use serde::{Deserialize, Serialize};
+
+use super::Lecture;
+use crate::state::model::Model;
+
+/// Times are microseconds.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) struct Bookmark {
+    /// The branch that has the steps, and its end before it was played ahead.
+    branch: u32,
+    begun: u64,
+    /// The place of the step, and the time of its outcome.
+    place: usize,
+    time: u64,
+    /// Whether the run stood at that step. Otherwise the lecturer had taken over.
+    is_followed: bool,
+}
+
+impl Bookmark {
+    pub(crate) fn text(self) -> String {
+        serde_json::to_string(&self).expect("a bookmark holds only numbers and a flag")
+    }
+
+    pub(crate) fn read(text: &str) -> Option<Self> {
+        serde_json::from_str(text).ok()
+    }
+}
+
+impl Lecture {
+    pub(crate) fn bookmark(&self, model: &Model) -> Bookmark {
+        let step = self.steps.get(self.place);
+        Bookmark {
+            branch: self.branch,
+            begun: self.begun.as_micros(),
+            place: self.place,
+            time: step.map_or(0, |step| step.at.time().as_micros()),
+            is_followed: self.is_followed(model),
+        }
+    }
+
+    /// Finds the steps again, and returns to the step or to the lecturer's own branch.
+    pub(crate) fn resume(model: &mut Model, bookmark: Bookmark) -> Self {
+        let stored_branch = model.current_branch();
+        let stored_position = model.player().position();
+        model.switch(bookmark.branch);
+        let mut lecture = Self::of_branch(model, Time::from_micros(bookmark.begun));
+        // The steps differ if the script's file was edited, or if a disaster has lost its account. Then the time decides.
+        let time = Time::from_micros(bookmark.time);
+        let place = match lecture.steps.get(bookmark.place) {
+            Some(step) if step.at.time() == time => Some(bookmark.place),
+            _ => (lecture.steps.iter()).rposition(|step| step.at.time() <= time),
+        };
+        lecture.show(model, place.unwrap_or(0));
+        if !bookmark.is_followed && stored_branch != lecture.branch {
+            model.switch(stored_branch);
+            model.player_mut().go_to(stored_position);
+        }
+        lecture
+    }
+}
