@@ -8,6 +8,7 @@ mod frameworks;
 mod looks;
 mod markdown;
 mod pages;
+mod present;
 pub(crate) mod recipes;
 mod safari;
 mod slides;

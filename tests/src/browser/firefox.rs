@@ -1,9 +1,10 @@
 //! Firefox, which needs no driver: it speaks Marionette, its own protocol, on a loopback port. A
 //! message is its length in bytes, a colon, and JSON.
 
-use super::Visitor;
 use super::kept::Kept;
 use super::session::{ANSWER, wait_up_to};
+use super::{Visitor, drag_actions, key_actions};
+use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
@@ -101,5 +102,19 @@ impl Visitor for Firefox {
             .as_object()
             .and_then(|one| one.values().next());
         self.call("WebDriver:ElementClick", &json!({ "id": id }));
+    }
+
+    fn drag_along(&mut self, places: &[(f64, f64)]) {
+        self.call("WebDriver:PerformActions", &drag_actions(places));
+    }
+
+    fn press(&mut self, key: char) {
+        self.call("WebDriver:PerformActions", &key_actions(key));
+    }
+
+    fn screenshot(&mut self) -> Vec<u8> {
+        let answer = self.call("WebDriver:TakeScreenshot", &json!({ "full": false }));
+        let picture = BASE64_STANDARD.decode(answer["value"].as_str().unwrap_or_default());
+        picture.expect("Firefox sends a screenshot in Base64")
     }
 }

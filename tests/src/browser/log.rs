@@ -6,7 +6,7 @@ use http::Method;
 use serde_json::{Value, json};
 use url::{ParseError, Url};
 
-/// A command that ChromeDriver has beyond the standard.
+/// A command of WebDriver as JSON. ChromeDriver has some beyond the standard.
 #[derive(Debug)]
 pub(super) struct Extension {
     /// Below the session's own address.
@@ -20,6 +20,14 @@ impl Extension {
         Self {
             path: "se/log",
             body: json!({ "type": kind }),
+        }
+    }
+
+    /// Performs the actions of a mouse or a keyboard.
+    pub(super) const fn actions(body: Value) -> Self {
+        Self {
+            path: "actions",
+            body,
         }
     }
 

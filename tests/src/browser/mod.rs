@@ -38,7 +38,7 @@ pub use session::{Browser, PATIENCE};
 pub use site::Site;
 pub use webkit::WebKit;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// Another browser than the one that most tests use, and the little that is asked of it.
 pub trait Visitor {
@@ -48,6 +48,27 @@ pub trait Visitor {
     fn execute(&mut self, statements: &str) -> Value;
     /// Clicks the middle of an element of the page.
     fn click(&mut self, selector: &str);
+    /// Presses the mouse at the first place, moves it through the others, and lets go. Places are in the window's pixels.
+    fn drag_along(&mut self, places: &[(f64, f64)]);
+    /// Presses a key, which is a letter or WebDriver's character for a special key.
+    fn press(&mut self, key: char);
+    /// What the window shows, as a PNG file.
+    fn screenshot(&mut self) -> Vec<u8>;
+}
+
+/// WebDriver's actions for [`Visitor::drag_along`].
+fn drag_actions(places: &[(f64, f64)]) -> Value {
+    let move_to = |(x, y): &(f64, f64)| json!({ "type": "pointerMove", "duration": 40, "x": *x as i64, "y": *y as i64 });
+    let mut actions: Vec<_> = places.iter().map(move_to).collect();
+    actions.insert(1, json!({ "type": "pointerDown", "button": 0 }));
+    actions.push(json!({ "type": "pointerUp", "button": 0 }));
+    json!({ "actions": [{ "type": "pointer", "id": "mouse", "actions": actions }] })
+}
+
+/// WebDriver's actions for [`Visitor::press`].
+fn key_actions(key: char) -> Value {
+    let actions = ["keyDown", "keyUp"].map(|kind| json!({ "type": kind, "value": key }));
+    json!({ "actions": [{ "type": "key", "id": "keyboard", "actions": actions }] })
 }
 
 /// The folder that holds `dist/` and `target/`.

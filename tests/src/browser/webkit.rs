@@ -1,8 +1,9 @@
 //! `WebKit`, the engine of Safari, through the browser and the driver that come with `WebKitGTK`.
 
-use super::Visitor;
 use super::kept::Kept;
+use super::log::Extension;
 use super::session::{ANSWER, wait_up_to};
+use super::{Visitor, drag_actions, key_actions};
 use fantoccini::error::CmdError;
 use fantoccini::{Client, ClientBuilder, Locator};
 use hyper_util::client::legacy::connect::HttpConnector;
@@ -77,6 +78,21 @@ impl Visitor for WebKit {
     fn click(&mut self, selector: &str) {
         let element = self.ask(self.client.find(Locator::Css(selector)));
         self.ask(element.click());
+    }
+
+    fn drag_along(&mut self, places: &[(f64, f64)]) {
+        self.ask(
+            self.client
+                .issue_cmd(Extension::actions(drag_actions(places))),
+        );
+    }
+
+    fn press(&mut self, key: char) {
+        self.ask(self.client.issue_cmd(Extension::actions(key_actions(key))));
+    }
+
+    fn screenshot(&mut self) -> Vec<u8> {
+        self.ask(self.client.screenshot())
     }
 }
 
