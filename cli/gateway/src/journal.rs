@@ -32,12 +32,15 @@ pub(crate) struct Journal {
     /// The number of bytes before the last line, and their checksum.
     length: u64,
     checksum: Checksum,
+    /// The size of the file after the last write.
+    size: u64,
 }
 
 impl Journal {
     /// Replaces the content of a file by the lines so far.
     pub(crate) fn new(file: File, lines: &str, now: Time) -> io::Result<Self> {
         let mut journal = Self {
+            size: file.metadata()?.len(),
             file,
             length: 0,
             checksum: Checksum::of(lines.as_bytes()),
@@ -69,10 +72,16 @@ impl Journal {
 
     fn replace_end(&mut self, text: &str) -> io::Result<()> {
         self.write(text)?;
-        self.file.set_len(self.length + text.len() as u64)
+        self.size = self.length + text.len() as u64;
+        self.file.set_len(self.size)
     }
 
     fn write(&mut self, text: &str) -> io::Result<()> {
+        // An editor or `cp` writes into the very file that is open here.
+        if self.file.metadata()?.len() != self.size {
+            return Err(io::Error::other("another program has changed the file"));
+        }
+        self.size = self.size.max(self.length + text.len() as u64);
         self.file.seek(SeekFrom::Start(self.length))?;
         self.file.write_all(text.as_bytes())
     }

@@ -14,6 +14,9 @@ use crate::{Verdict, built_page, print_error, print_line};
 /// Where the page finds the user's script. Inside the address, a long script would exceed the limit of a command line.
 const SCRIPT: &str = "script.scope";
 
+/// How the last line of a run begins that the laboratory has saved with its branches.
+const BRANCHES: &str = "# All branches, for the laboratory:";
+
 #[derive(clap::Args, Debug)]
 pub(crate) struct Laboratory {
     /// The script to open: a file, a link, a scenario such as leader-crash, or - for the standard input.
@@ -75,8 +78,16 @@ enum Script {
 impl Script {
     /// Refuses a script with a mistake, so that no browser starts in vain.
     fn read(file: &str, header: HeaderArgs) -> Result<Self, String> {
-        let source = header.read(file)?;
+        let source = Source::read(file)?;
+        let has_branches = source.text.contains(BRANCHES);
+        let source = source.with_header(&header.lines());
         source.open()?;
+        if has_branches && !source.text.contains(BRANCHES) {
+            print_error(&format!(
+                "{}: warning: these options change the run, so its other branches are left out",
+                source.name
+            ));
+        }
         if source.is_blank {
             print_error(&format!(
                 "{}: warning: the script is empty, so the default cluster opens",

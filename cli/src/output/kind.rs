@@ -2,6 +2,8 @@
 
 use std::borrow::Cow;
 
+use quorumscope_core::script::{Protocol, Setting};
+use quorumscope_core::sim;
 use quorumscope_gateway::seal::{is_sealed_script, seal_script};
 use quorumscope_gateway::{is_unedited_recording, sealed_recording};
 
@@ -102,12 +104,21 @@ impl Kind {
     }
 }
 
+/// Whether a sweep can vary something of this name. Any other column is a person's.
+fn can_vary(name: &str) -> bool {
+    let is_rule =
+        |(_, protocol): &(_, Protocol)| sim::rules(*protocol).any(|rule| rule.name == name);
+    matches!(name, "protocol" | "servers")
+        || Setting::NAMES.contains(&name)
+        || Protocol::NAMES.iter().any(is_rule)
+}
+
 /// Whether a table has the columns of a sweep, and its runs in their order. CSV has no place for a checksum.
 fn is_sweep(text: &str) -> bool {
     let mut table = csv::Reader::from_reader(text.as_bytes());
     let has_columns = table.headers().is_ok_and(|columns| {
         let columns: Vec<_> = columns.iter().collect();
-        matches!(columns[..], ["run", .., "seed", _, "outcome"])
+        matches!(&columns[..], ["run", varied @ .., "seed", _, "outcome"] if varied.iter().all(|name| can_vary(name)))
     });
     let mut rows = table.records().enumerate();
     has_columns && rows.all(|(run, row)| row.is_ok_and(|row| row[0].parse() == Ok(run)))

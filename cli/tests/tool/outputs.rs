@@ -232,6 +232,12 @@ fn an_edited_output_is_kept_but_other_line_ends_are_no_edit() {
         if !["check:save", "sweep:output", "fuzz:resume"].contains(&name) {
             edits.push(written.replacen(['0', '1'], "2", 1));
         }
+        if name == "sweep:output" {
+            let noted = written
+                .lines()
+                .map(|row| row.replacen(',', ",my note,", 1) + "\n");
+            edits.push(noted.collect());
+        }
         for edited in edits {
             assert_ne!(edited, written, "{line}");
             fs::write(folder.join("out"), edited).unwrap();

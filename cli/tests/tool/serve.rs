@@ -128,16 +128,25 @@ fn a_killed_recording_is_renewed_unless_it_was_edited() {
 fn a_file_that_takes_the_recordings_place_during_the_run_is_kept() {
     use std::io::{BufRead, BufReader};
 
-    let folder = crate::course::folder("taken", &[("mine", "title \"Mine\"")]).join("lectures");
-    let mut serve = tool("serve --port 0 --console --save run.scope");
-    let serve = serve.stdin(Stdio::piped()).stdout(Stdio::piped());
-    let mut serve = serve.current_dir(&folder).spawn().unwrap();
-    BufReader::new(serve.stdout.take().unwrap()).lines().next();
-    std::fs::rename(folder.join("mine"), folder.join("run.scope")).unwrap();
-    assert!(serve.wait().unwrap().success());
-    let read = |name| std::fs::read_to_string(folder.join(name)).unwrap();
-    assert_eq!(read("run.scope"), "title \"Mine\"");
-    assert!(read("run.scope.1").contains("\nend "));
+    for is_renamed in [true, false] {
+        let folder = crate::course::folder("taken", &[("mine", "title \"Mine\"")]).join("lectures");
+        let [mine, saved] = ["mine", "run.scope"].map(|name| folder.join(name));
+        let mut serve = tool("serve --port 0 --console --save run.scope");
+        let serve = serve.stdin(Stdio::piped()).stdout(Stdio::piped());
+        let mut serve = serve.current_dir(&folder).spawn().unwrap();
+        let mut output = BufReader::new(serve.stdout.take().unwrap());
+        output.read_line(&mut String::new()).unwrap();
+        if is_renamed {
+            std::fs::rename(mine, saved).unwrap();
+        } else {
+            // A copy writes into the very file that `serve` has open.
+            std::fs::copy(mine, saved).unwrap();
+        }
+        assert!(serve.wait().unwrap().success());
+        let read = |name| std::fs::read_to_string(folder.join(name)).unwrap();
+        assert_eq!(read("run.scope"), "title \"Mine\"");
+        assert!(read("run.scope.1").contains("\nend "));
+    }
 }
 
 #[test]
