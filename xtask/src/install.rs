@@ -140,7 +140,7 @@ fn fetch_laboratory(server: &mut Child) -> Result<()> {
         (format!("{FULL}_bg.wasm.gz"), b"\r\n\r\n\x1f\x8b"),
     ] {
         let mut stream = TcpStream::connect(host)?;
-        stream.set_read_timeout(Some(Duration::from_secs(60)))?;
+        stream.set_read_timeout(Some(Duration::from_mins(1)))?;
         write!(stream, "GET /{file} HTTP/1.0\r\nHost: {host}\r\n\r\n")?;
         let mut answer = Vec::new();
         stream.read_to_end(&mut answer)?;

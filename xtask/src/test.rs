@@ -106,8 +106,8 @@ const STEPS: [Step; 21] = [
         tier: Tier::Slow,
         check: Check::Call(|tests| {
             let mut cargo = command("cargo", &["test", "--locked", "--profile=search"]);
-            cargo.args(["--lib", "controller::"]);
-            cargo.args(EVERYTHING).args(WITHOUT_DEFAULT_MEMBERS);
+            // Selecting the workspace would optimize the libraries of PDF and Markdown, too.
+            cargo.args(["--package=quorumscope-web", "--lib", "controller::"]);
             run_and_read(cargo.env(ALL_SEEDS, "1"), |line| tests.read(line))
         }),
     },
