@@ -420,7 +420,7 @@ export class QuorumScope extends HTMLElement {
     let isResumed = false;
     if (this.#mounting === mounting) {
       const drawn = this.#draw(module, script.text, fragment, settings.get("show") ?? "", settings.get("start") ?? "", this.#header(settings));
-      if (settings.get("show") === "laboratory" && !this.hasAttribute("data-live")) isResumed = this.#runs.start(this.#handle, settings.has("src") && !script.broken, settings.has("file"));
+      if (settings.get("show") === "laboratory" && !this.hasAttribute("data-live")) isResumed = this.#runs.start(this.#handle, settings.has("src") && !script.broken, settings);
       if (checkpoint) {
         this.#handle.recover(checkpoint);
         isResumed = true;

@@ -76,9 +76,9 @@ export class Runs {
    * Begins to keep the runs of a laboratory. Returns whether a stored run, a saved one or a lecture takes the place of the script.
    * @param {Handle} handle
    * @param {boolean} needsSource Whether the script comes from a file, which its author may have changed since.
-   * @param {boolean} isFile Whether the address asks to open that script as Open a file does.
+   * @param {Map<string, string>} settings The element's attributes, and the words of its address.
    */
-  start(handle, needsSource, isFile) {
+  start(handle, needsSource, settings) {
     this.#handle = handle;
     this.#stores = this.#mayStore();
     handle.keepRuns(this.#stores);
@@ -89,16 +89,26 @@ export class Runs {
     listen(this.#scope, "save-file", (event) => save(detailOf(event)));
     listen(this.#scope, "save-files", (event) => this.#saveAll(detailOf(event)));
     for (const name of ["dragover", "dragleave", "drop"]) listen(this.#host, name, (event) => this.#drag(event));
-    if (!this.#stores) return handle.openSource(isFile);
+    // A comparison asks for the script alone, which both protocols then run.
+    const openSource = () => !settings.has("compare") && handle.openSource(settings.has("file"));
+    if (!this.#stores) return openSource();
     listen(this.#scope, "stamp", (event) => ((this.#stamp = detailOf(event)), this.restamp()));
     listen(window, "pagehide", () => handle.storeRun());
     listen(document, "visibilitychange", () => document.hidden && handle.storeRun());
-    listen(window, "popstate", () => this.#resume(false));
-    const lecture = isReturning() ? stamped()?.lecture : undefined;
-    const isOpened = (isReturning() && this.#resume(needsSource)) || handle.openSource(isFile);
-    if (typeof lecture !== "string") return isOpened;
-    handle.resumeLecture(lecture);
-    return true;
+    listen(window, "popstate", () => this.#returnToEntry(() => this.#resume(false)));
+    return isReturning() ? this.#returnToEntry(() => this.#resume(needsSource) || openSource()) : openSource();
+  }
+
+  /**
+   * Opens the run of the history's present entry, and then its step of Present. Returns whether either is coming.
+   * @param {() => boolean} openRun
+   */
+  #returnToEntry(openRun) {
+    // Opening the run stamps the entry anew.
+    const lecture = stamped()?.lecture;
+    const isOpened = openRun();
+    if (typeof lecture === "string") this.#handle?.resumeLecture(lecture);
+    return isOpened || typeof lecture === "string";
   }
 
   stop() {
@@ -134,11 +144,11 @@ export class Runs {
     }
   }
 
-  /** @param {[name: string, text: string][]} files */
+  /** @param {[name: string, text: string, saved: number][]} files */
   async #saveAll(files) {
     try {
       const { saveArchive } = await slidesModule();
-      await saveArchive("my-runs", files.map(([name, input]) => ({ name, input })));
+      await saveArchive("my-runs", files.map(([name, input, saved]) => ({ name, input, lastModified: new Date(saved) })));
     } catch {
       this.#handle?.notify("Your runs cannot be saved in one archive.", "The code for archives does not load. Check your connection, or save each run as a file.");
     }
@@ -170,6 +180,7 @@ export class Runs {
     if (file.size > MAX_FILE_BYTES) return refuse(`It has ${Math.ceil(file.size / 2 ** 20)} MiB, and a script has at most 8 MiB.`);
     const bytes = await file.arrayBuffer().catch(() => undefined);
     if (!bytes) return refuse("The browser cannot read it. It may be a folder.");
+    if (file.name.toLowerCase().endsWith(".zip")) return refuse("It is a zip archive. Unpack it, and open one of its .scope files.");
     const text = decodeText(new Uint8Array(bytes));
     if (text === undefined) return refuse("It is damaged or not plain text. Save it as UTF-8.");
     this.#handle?.openFile(file.name, text);

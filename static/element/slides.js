@@ -95,7 +95,7 @@ async function toPng({ scope, styles }, slide) {
 /** @type {(source: Source) => Promise<Blob>} */
 export const picture = async (source) => toPng(source, (await capture(source, [undefined]))[0]);
 
-/** @type {(name: string, files: { name: string, input: Blob | string }[]) => Promise<void>} */
+/** @type {(name: string, files: { name: string, input: Blob | string, lastModified?: Date }[]) => Promise<void>} */
 export async function saveArchive(name, files) {
   // @ts-expect-error The build adds this file, which is the library client-zip.
   const { downloadZip } = await import("./zip.js");

@@ -94,6 +94,38 @@ fn a_remote_blanks_the_screen_and_fills_it_and_a_reload_keeps_the_step() {
 }
 
 #[test]
+fn back_and_forward_return_to_the_step_of_each_lecture() {
+    let link = |servers| {
+        encode(&format!(
+            "servers {servers}\n{}",
+            "say \"Look.\"\nwait 1ms\n".repeat(servers)
+        ))
+    };
+    let page = Page::at(&format!("laboratory.html?present#run={}", link(2)));
+    page.reads(".present-bar .place", "1 of 2");
+    page.press("End");
+    page.reads(".present-bar .place", "2 of 2");
+    page.eval(&format!("void (location.hash = 'run={}')", link(3)));
+    page.reads(".present-bar .place", "1 of 3");
+    page.press("End");
+    page.reads(".present-bar .place", "3 of 3");
+    page.eval("history.back()");
+    page.reads(".present-bar .place", "2 of 2");
+    page.eval("history.forward()");
+    page.reads(".present-bar .place", "3 of 3");
+}
+
+#[test]
+fn leaving_the_full_screen_closes_a_menu_before_it_ends_the_lecture() {
+    let page = presented();
+    page.wait_until("document.fullscreenElement");
+    page.context_click("[data-server=S1]");
+    page.see("[role=menu]");
+    page.eval("document.exitFullscreen()");
+    page.wait_until("!$('[role=menu]') && $('.presenting')");
+}
+
+#[test]
 fn a_title_in_any_script_names_the_archive_and_any_letter_can_be_drawn() {
     let page = Page::blank();
     for title in ["नेता का चुनाव", "Re\u{301}sume\u{301} of S007"] {

@@ -348,7 +348,7 @@ fn no_run_with_acts_is_removed_and_a_full_storage_offers_files() {
     page.click(".notice [data-runs=save]");
     page.wait_until("window.saved?.includes('crash S1')");
     page.click(".notice [data-runs=save-all]");
-    page.wait_until("saved.match(/\\d{3}-raft\\.scopequorumscope 1/g)?.length === 28");
+    page.wait_until("saved.match(/\\d{3}-raft-crash-S1\\.scopequorumscope 1/g)?.length === 28");
     page.click(".notice [aria-label=Dismiss]");
     page.wait_until("!$('.notice')");
 }

@@ -17,6 +17,7 @@ use crate::browser::{clipboard, focus};
 use crate::state::action::Action;
 use crate::state::controller::{Detail, Effect};
 use crate::state::lecture::{Bookmark, Format};
+use crate::state::library::File;
 use crate::state::model::Notice;
 use crate::state::scenarios::Scenario;
 
@@ -67,7 +68,7 @@ impl Shell {
                 bookmark,
             } => {
                 let id = stamp.id.map_or(JsValue::NULL, JsValue::from);
-                let lecture = JsValue::from(bookmark.map(Bookmark::text));
+                let lecture = JsValue::from(bookmark.as_ref().map(Bookmark::text));
                 let detail =
                     Array::of4(&stamp.slot.into(), &id, &has_left_address.into(), &lecture);
                 ask("stamp", &detail);
@@ -96,7 +97,11 @@ impl Shell {
                 ask("save-file", &Array::of2(&name.into(), &text.into()));
             }
             Effect::SaveFiles(files) => {
-                let file = |(name, text): (String, String)| Array::of2(&name.into(), &text.into());
+                #[expect(clippy::cast_precision_loss, reason = "a double holds a date")]
+                let file = |file: File| {
+                    let saved = file.saved as f64;
+                    Array::of3(&file.name.into(), &file.text.into(), &saved.into())
+                };
                 ask(
                     "save-files",
                     &files.into_iter().map(file).collect::<Array>(),

@@ -165,10 +165,14 @@ mod handle {
 
     #[wasm_bindgen]
     impl Handle {
-        /// Presents the run from its first step, or leaves Present.
+        /// Presents the run from its first step. Otherwise it does what Esc does: it closes what is open, or leaves Present.
         #[doc(hidden)]
         pub fn present(&self, presents: bool) {
-            self.wish(if presents { Wish::Open } else { Wish::Leave });
+            if presents {
+                self.wish(Wish::Open);
+            } else {
+                self.shell.tell(Msg::Do(Action::Close));
+            }
         }
 
         /// Shows the slide with this number. Without one, it returns to the reader's run.

@@ -1,7 +1,6 @@
 //! Undo, Redo, Start again, and the part "My runs" of the menu More.
 
 use wasm_bindgen::JsCast;
-use wasm_bindgen::JsValue;
 use web_sys::{Element, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
@@ -15,6 +14,10 @@ use crate::state::scenarios::{PLAIN, SCENARIOS};
 
 /// How many runs the list shows at first, and adds on request. A longer list gets a search field.
 const PAGE: usize = 20;
+
+const MONTHS: [&str; 12] = [
+    "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
+];
 
 /// Arrows that turn back and forth.
 const UNDO: &str = "M5 1v2.6h3.5a4.4 4.4 0 0 1 0 8.8H5v-1.7h3.5a2.7 2.7 0 0 0 0-5.4H5V8L1 4.5z";
@@ -100,12 +103,20 @@ pub(crate) fn RefusalNotice(props: &RefusalProps) -> Html {
     let Some((why, controls)) = controls.and_then(|own| Some((own.menu.refusal?, own))) else {
         return Html::default();
     };
+    let is_current = controls.menu.is_current_refused;
+    let run = if is_current {
+        "Your run"
+    } else {
+        "An earlier run of yours"
+    };
     html! {
         <div class="notice refusal" role="alert">
-            <p>{ format!("Your run cannot be stored: {why}.") }</p>
+            <p>{ format!("{run} cannot be stored: {why}.") }</p>
             <div>
-                <span>{ "It lasts only until you close this page." }</span>
-                <button type="button" data-runs="save" onclick={controls.ask(Request::SaveFile)}>{ "Save this run as a file" }</button>
+                <span>{ "Save it before you leave this page. You can remove other runs under More." }</span>
+                if is_current {
+                    <button type="button" data-runs="save" onclick={controls.ask(Request::SaveFile)}>{ "Save this run as a file" }</button>
+                }
                 { controls.save_all() }
             </div>
             <button type="button" class="square" aria-label="Dismiss" onclick={props.on.reform(|_| Action::Dismiss)}>{ "×" }</button>
@@ -149,16 +160,15 @@ fn RecentRuns(RecentProps { controls }: &RecentProps) -> Html {
     let show_more = {
         let limit = limit.clone();
         move |event: MouseEvent| {
-            if more == hidden {
-                keep_focus(&event);
-            }
+            // The button is about to go, or to move out of sight.
+            focus_previous_run(&event);
             limit.set(*limit + more);
         }
     };
     html! {
         <>
             if has_search {
-                <input type="search" aria-label="Search my runs" placeholder={format!("Search {} runs by title or last command", recent.len())}
+                <input type="search" aria-label="Search my runs" placeholder={format!("Search {} runs", recent.len())}
                     value={(*query).clone()} {oninput} />
             }
             if !found.is_empty() {
@@ -169,22 +179,30 @@ fn RecentRuns(RecentProps { controls }: &RecentProps) -> Html {
                     }
                 </ul>
             } else if has_search {
-                <p role="status">{ "No run has these words in its title or its last command." }</p>
+                <p role="status">{ "No run has these words in its title, its last command or its date." }</p>
             }
         </>
     }
 }
 
-/// Whether a run's title and last command have all these words, which are in lower case.
+/// Whether the row of a run has all these words, which are in lower case.
 fn matches(entry: &Entry, words: &str) -> bool {
-    let Ok(head) = &entry.head else {
-        return words.trim().is_empty();
-    };
-    let text = || {
+    if words.trim().is_empty() {
+        return true;
+    }
+    entry.head.as_ref().is_ok_and(|head| {
+        let title = title(head, entry.subject.as_deref());
         let last = head.last.as_deref().unwrap_or_default();
-        format!("{} {last}", title(head, entry.subject.as_deref())).to_lowercase()
-    };
-    words.split_whitespace().all(|word| text().contains(word))
+        let text = format!("{title} {last} {}", details(head, false)).to_lowercase();
+        words.split_whitespace().all(|word| text.contains(word))
+    })
+}
+
+/// Moves the focus to the run above the button that was pressed.
+fn focus_previous_run(event: &MouseEvent) -> Option<()> {
+    let row = event.target_unchecked_into::<Element>().parent_element()?;
+    let run = row.previous_element_sibling()?.first_element_child()?;
+    run.unchecked_into::<HtmlElement>().focus().ok()
 }
 
 /// Moves the focus from a button that is about to go to the head of its menu.
@@ -233,7 +251,7 @@ fn title(head: &Head, subject: Option<&str>) -> String {
     if let Some(scenario) = scenarios.find(|known| Some(known.file) == file) {
         return scenario.title.to_owned();
     }
-    if let Some(subject) = subject {
+    if let Some(subject) = subject.or(head.example.as_deref()) {
         return subject.to_owned();
     }
     let system = head.protocol().map_or(head.protocol.clone(), system_title);
@@ -243,7 +261,7 @@ fn title(head: &Head, subject: Option<&str>) -> String {
     )
 }
 
-/// `3 commands · 2 branches · 5 Jan, 14:02`
+/// `3 commands · 2 branches · 5 Jan 2027, 14:02`
 #[expect(
     clippy::cast_precision_loss,
     reason = "a double holds a date to the millisecond"
@@ -257,10 +275,15 @@ fn details(head: &Head, is_current: bool) -> String {
     if is_current {
         parts.push("open now".to_owned());
     } else {
-        let format = r#"{"day":"numeric","month":"short","hour":"2-digit","minute":"2-digit"}"#;
-        let options = js_sys::JSON::parse(format).unwrap_or(JsValue::UNDEFINED);
+        // The browser's `toLocaleString` would be too slow for a search among hundreds of runs.
         let date = js_sys::Date::new(&(head.saved as f64).into());
-        parts.push(date.to_locale_string("en-GB", &options).into());
+        let month = MONTHS.get(date.get_month() as usize).unwrap_or(&"");
+        let day = format!("{} {month} {}", date.get_date(), date.get_full_year());
+        parts.push(format!(
+            "{day}, {:02}:{:02}",
+            date.get_hours(),
+            date.get_minutes()
+        ));
     }
     parts.join(" · ")
 }

@@ -17,6 +17,7 @@ pub(crate) fn launch(
     attributes: &[Attribute],
 ) -> (Model, Desk) {
     let mut scenario = None;
+    let mut names_instant = !start.is_empty();
     let mut model = match settings::from_fragment(fragment) {
         None => {
             scenario = scenario_of(script, show);
@@ -27,6 +28,7 @@ pub(crate) fn launch(
         Some(Ok(shared)) => {
             let mut model = Model::open(&shared.script, &[]);
             model.let_undo_recording();
+            names_instant |= shared.at.is_some();
             if start.is_empty() {
                 model.meet(shared.at);
             } else {
@@ -36,6 +38,7 @@ pub(crate) fn launch(
         }
         Some(Err(notice)) => Model::with_notice(notice),
     };
+    model.is_met_at_instant = names_instant;
     let face = model.read_face(show);
     (model, Desk::new(face, Theme::System, scenario))
 }

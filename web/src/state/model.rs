@@ -83,6 +83,8 @@ pub struct Model {
     set_aside: Option<Player>,
     /// Whether Present has played the script past its cards and questions. Storage then keeps the run that still waits there.
     pub(crate) is_played_ahead: bool,
+    /// Whether the element's address or attributes name the instant at which the reader meets its first run.
+    pub(super) is_met_at_instant: bool,
     /// Where time stands still again.
     stop_at: Option<Time>,
     /// The search for a run that violates something, or what it found.
@@ -181,6 +183,7 @@ impl Model {
             origin: player.clone(),
             set_aside: None,
             is_played_ahead: false,
+            is_met_at_instant: false,
             stop_at: None,
             disaster: None,
             remote: None,

@@ -70,6 +70,21 @@ impl Archive {
         !matches!(&self.branches[..], [only] if only.acts.is_empty())
     }
 
+    /// Whether this archive has every branch of an earlier one, with all its commands.
+    #[doc(hidden)]
+    pub fn extends(&self, earlier: &Self) -> bool {
+        let continues = |(own, old): (&ArchivedBranch, &ArchivedBranch)| {
+            // The last line of a recording only says how far time has come.
+            let commands = old.script.trim_end().rsplit_once('\n');
+            let commands = commands.map_or("", |(commands, _)| commands);
+            let rest = own.script.strip_prefix(commands);
+            rest.is_some_and(|rest| rest.starts_with('\n'))
+        };
+        self.source == earlier.source
+            && self.branches.len() >= earlier.branches.len()
+            && self.branches.iter().zip(&earlier.branches).all(continues)
+    }
+
     /// Whether a later archive of the same run has gained no act and no branch, wherever its reader has moved.
     #[doc(hidden)]
     pub fn has_same_acts(&self, later: &Self) -> bool {

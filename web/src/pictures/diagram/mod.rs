@@ -82,6 +82,9 @@ pub fn TimeDiagram(props: &TimeDiagramProps) -> Html {
     let is_zoomed_in = use_state_eq(|| false);
     let redraw = use_force_update();
     let lecture = use_context::<Option<Stretch>>();
+    // What the lecturer has picked in one step would fade the messages of the next.
+    let forget = asked.setter();
+    use_effect_with(lecture, move |_| forget.set(None));
     let width = size.map_or(UNSEEN.width, |size| size.width);
     let height = props
         .pitch

@@ -6,7 +6,7 @@ use quorumscope_core::time::Time;
 use crate::state::action::Timer;
 use crate::state::desk::Theme;
 use crate::state::lecture::{Bookmark, Format};
-use crate::state::library::Stamp;
+use crate::state::library::{File, Stamp};
 use crate::state::scenarios::Scenario;
 
 #[derive(Clone, PartialEq, Debug)]
@@ -64,8 +64,8 @@ pub(crate) enum Effect {
         name: String,
         text: String,
     },
-    /// Save an archive of files, each a name and a text.
-    SaveFiles(Vec<(String, String)>),
+    /// Save these files in one archive.
+    SaveFiles(Vec<File>),
 }
 
 /// A value in an event for the host page.

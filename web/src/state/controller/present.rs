@@ -157,6 +157,7 @@ impl<P: Pictures> Controller<P> {
     fn leave(&mut self, model: &mut Model) {
         if let Some(lecture) = self.presenting.lecture.take() {
             self.presenting.is_blank = false;
+            self.desk.menu = None;
             lecture.end(model);
             self.restore_comparison(model);
             self.effects.push(Effect::Present(false));
@@ -166,7 +167,13 @@ impl<P: Pictures> Controller<P> {
     /// Presents the run that has taken the place of the lecture's, or that was presented before a reload.
     pub(super) fn follow_lecture(&mut self, model: &mut Model) {
         let keeping = model.keeping.as_ref();
-        if !self.is_first_frame && keeping.is_some_and(|keeping| keeping.bookmark.is_some()) {
+        let has_bookmark = keeping.is_some_and(|keeping| keeping.bookmark.is_some());
+        if has_bookmark && !self.is_first_frame && model.opening().is_none() {
+            // Back and Forward may lead from one lecture to another.
+            let earlier = self.presenting.lecture.take();
+            if let Some(lecture) = earlier.filter(|lecture| lecture.run == model.number()) {
+                lecture.end(model);
+            }
             self.enter(model, &Wish::Open);
         }
         let lecture = self.presenting.lecture.as_ref();

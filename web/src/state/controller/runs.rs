@@ -33,6 +33,8 @@ pub(crate) struct RunMenu {
     pub(crate) is_refused: bool,
     /// Why, until the reader dismisses that notice.
     pub(crate) refusal: Option<&'static str>,
+    /// Whether the run on the screen is such a run.
+    pub(crate) is_current_refused: bool,
     pub(crate) can_undo: bool,
     pub(crate) can_redo: bool,
     pub(crate) has_changed_rule: bool,
@@ -149,6 +151,7 @@ impl<P: Pictures> Controller<P> {
         };
         menu.is_refused = keeping.library.is_refused();
         menu.refusal = keeping.library.refusal;
+        menu.is_current_refused = keeping.library.is_current_refused();
         let pane = self
             .desk
             .shows_clients
@@ -170,7 +173,7 @@ impl<P: Pictures> Controller<P> {
         let stamp = Effect::Stamp {
             stamp: keeping.library.stamp.clone(),
             has_left_address: !keeping.is_addressed || model.player().is_edited(),
-            bookmark: (lecture.map(|lecture| lecture.bookmark(model))).or(keeping.bookmark),
+            bookmark: (keeping.bookmark.clone()).or_else(|| Some(lecture?.bookmark(model))),
         };
         if keeping.library.stores && self.storing.stamped.as_ref() != Some(&stamp) {
             self.storing.stamped = Some(stamp.clone());

@@ -1,5 +1,6 @@
 //! The place in a lecture, which the tab's history keeps across a reload.
 
+use quorumscope_core::search::{AccountStep, StepRole};
 use quorumscope_core::time::Time;
 use serde::{Deserialize, Serialize};
 
@@ -7,7 +8,7 @@ use super::Lecture;
 use crate::state::model::Model;
 
 /// Times are microseconds.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(crate) struct Bookmark {
     /// The branch that has the steps, and its end before it was played ahead.
     branch: u32,
@@ -17,11 +18,33 @@ pub(crate) struct Bookmark {
     time: u64,
     /// Whether the run stood at that step. Otherwise the lecturer had taken over.
     is_followed: bool,
+    /// The steps of a disaster. Its stored run has only the actions.
+    account: Option<Vec<ToldStep>>,
+}
+
+/// A step of a disaster's account.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(super) struct ToldStep {
+    pub(super) time: u64,
+    pub(super) text: String,
+    pub(super) reason: Option<String>,
+    pub(super) is_harm: bool,
+}
+
+impl ToldStep {
+    pub(super) fn of(step: &AccountStep) -> Self {
+        Self {
+            time: step.time.as_micros(),
+            text: step.text.clone(),
+            reason: step.reason.clone(),
+            is_harm: step.role == StepRole::Harm,
+        }
+    }
 }
 
 impl Bookmark {
-    pub(crate) fn text(self) -> String {
-        serde_json::to_string(&self).expect("a bookmark holds only numbers and a flag")
+    pub(crate) fn text(&self) -> String {
+        serde_json::to_string(self).expect("a bookmark holds only texts, numbers and lists")
     }
 
     pub(crate) fn read(text: &str) -> Option<Self> {
@@ -38,6 +61,7 @@ impl Lecture {
             place: self.place,
             time: step.map_or(0, |step| step.at.time().as_micros()),
             is_followed: self.is_followed(model),
+            account: self.account.clone(),
         }
     }
 
@@ -46,8 +70,9 @@ impl Lecture {
         let stored_branch = model.current_branch();
         let stored_position = model.player().position();
         model.switch(bookmark.branch);
-        let mut lecture = Self::of_branch(model, Time::from_micros(bookmark.begun));
-        // The steps differ if the script's file was edited, or if a disaster has lost its account. Then the time decides.
+        let begun = Time::from_micros(bookmark.begun);
+        let mut lecture = Self::of_branch(model, begun, bookmark.account);
+        // The steps differ if the script's file was edited. Then the time decides.
         let time = Time::from_micros(bookmark.time);
         let place = match lecture.steps.get(bookmark.place) {
             Some(step) if step.at.time() == time => Some(bookmark.place),

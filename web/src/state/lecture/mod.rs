@@ -10,11 +10,11 @@ mod words;
 
 use quorumscope_core::history::{Player, Position, Stop};
 use quorumscope_core::ids::ClientId;
-use quorumscope_core::search::{Account, StepRole};
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::sentence;
 
 pub(crate) use self::bookmark::Bookmark;
+use self::bookmark::ToldStep;
 use super::model::Model;
 use crate::svg::maths;
 
@@ -103,6 +103,8 @@ pub(crate) struct Lecture {
     branch: u32,
     /// The end of that branch before it was played ahead. A run without commands has its first step there.
     begun: Time,
+    /// The account that has made the steps, if the run is a disaster.
+    account: Option<Vec<ToldStep>>,
     /// Where the lecture has left the run. If the run is elsewhere, the lecturer has taken over.
     at: Option<Position>,
     /// While the step plays: the time of its last frame, which is `f64::MAX` before the first.
@@ -131,6 +133,7 @@ impl Lecture {
             run: model.number(),
             branch: model.current_branch(),
             begun: player.end(),
+            account: None,
             at: None,
             flight: None,
             unplayed: None,
@@ -141,7 +144,8 @@ impl Lecture {
     /// Finds the steps of the current branch. With `resumes`, it shows the step at which the run stood, and else the first.
     pub(crate) fn prepare(model: &mut Model, resumes: bool) -> Self {
         let stood = model.player().position();
-        let mut lecture = Self::of_branch(model, model.player().end());
+        let account = (model.account()).map(|own| own.steps.iter().map(ToldStep::of).collect());
+        let mut lecture = Self::of_branch(model, model.player().end(), account);
         let steps = &lecture.steps;
         let place = steps.iter().position(|step| step.at == stood);
         let place = place.filter(|place| resumes && place + 1 < steps.len());
@@ -150,11 +154,11 @@ impl Lecture {
     }
 
     /// Plays the current branch ahead, and finds its steps.
-    fn of_branch(model: &mut Model, begun: Time) -> Self {
+    fn of_branch(model: &mut Model, begun: Time, account: Option<Vec<ToldStep>>) -> Self {
         if model.follows() {
             return Self::of_instant(model);
         }
-        let (account, example) = (model.account().cloned(), model.example());
+        let example = model.example();
         let player = model.player_mut();
         let is_told = is_told(player);
         let unplayed = is_told.then(|| player.clone());
@@ -175,6 +179,7 @@ impl Lecture {
         Self {
             steps,
             begun,
+            account,
             unplayed,
             ..Self::of_instant(model)
         }
@@ -326,17 +331,17 @@ pub(crate) fn is_told(player: &Player) -> bool {
     player.lesson().is_some_and(|lesson| !lesson.is_left) && end.last_act().is_none()
 }
 
-fn of_account(player: &mut Player, account: &Account) -> Vec<Step> {
-    let first = account.steps.first().map_or(Time::ZERO, |step| step.time);
+fn of_account(player: &mut Player, account: &[ToldStep]) -> Vec<Step> {
+    let first = Time::from_micros(account.first().map_or(0, |step| step.time));
     let acted = player.commands().first().map_or(first, |timed| timed.at);
     let start = position(player, just_before(first.min(acted)), 0);
     let mut steps = vec![Step::new(start, start, None)];
-    for told in &account.steps {
+    for told in account {
         steps.push(Step {
             text: Some(told.text.clone()),
             reason: told.reason.clone(),
-            is_harm: told.role == StepRole::Harm,
-            ..step_to(player, told.time, usize::MAX)
+            is_harm: told.is_harm,
+            ..step_to(player, Time::from_micros(told.time), usize::MAX)
         });
     }
     steps

@@ -30,6 +30,15 @@ pub(crate) struct Entry {
     pub(crate) is_current: bool,
 }
 
+/// A stored run as a file.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct File {
+    pub(crate) name: String,
+    pub(crate) text: String,
+    /// See [`Head::saved`].
+    pub(crate) saved: u64,
+}
+
 /// What the tab's history notes of the run that is shown.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Stamp {
@@ -118,6 +127,11 @@ impl Library {
         self.continue_run(None, &record.text(), record);
     }
 
+    /// Whether the browser has refused the run that is shown.
+    pub(crate) fn is_current_refused(&self) -> bool {
+        (self.stamp.id.as_ref()).is_some_and(|id| self.refused.contains_key(id))
+    }
+
     pub(crate) const fn has_acted(&self) -> bool {
         self.has_acted
     }
@@ -130,10 +144,13 @@ impl Library {
                 .as_ref()
                 .is_none_or(|last| !last.run.has_same_acts(&later.run))
         };
+        let listed_record = listed.as_ref().map(|text| record::read::<Record>(text));
+        // After a refusal and a reload, the list lacks this tab's latest acts.
+        let is_behind = matches!(&listed_record, Some(Ok(old))
+            if record.run.extends(&old.run) && !old.run.extends(&record.run) && has_new_acts(old));
         // If another tab has acted in this run, this tab's next act needs a name of its own.
-        let is_taken = listed
-            .as_ref()
-            .is_some_and(|text| record::read(text).ok().as_ref().is_none_or(has_new_acts));
+        let is_taken = !is_behind
+            && listed_record.is_some_and(|old| old.as_ref().ok().is_none_or(has_new_acts));
         let acts = record.run.is_edited() && has_new_acts(&record);
         self.has_acted |= acts || has_typed_logs;
         let is_listed = self.has_acted || is_left;
@@ -147,7 +164,8 @@ impl Library {
         record.head.id.clone_from(&self.stamp.id);
         record.head.acted = Some(self.has_acted);
         let id = (self.stamp.id.clone()).filter(|_| is_new || is_listed && !is_taken);
-        if self.last.as_ref() == Some(&record) && (id.is_none() || listed.is_some()) {
+        let is_up_to_date = id.is_none() || listed.is_some() && !is_behind;
+        if self.last.as_ref() == Some(&record) && is_up_to_date {
             return;
         }
         self.last = Some(record.clone());
@@ -234,16 +252,24 @@ impl Library {
         entries
     }
 
-    /// The name and the text of a file for each run in which the reader has acted, the oldest first.
-    pub(crate) fn files(&self) -> Vec<(String, String)> {
+    /// A file for each run in which the reader has acted, the oldest first.
+    pub(crate) fn files(&self) -> Vec<File> {
         let texts = self.shared.all().into_values();
         let records = texts.filter_map(|text| record::read::<Record>(&text).ok());
         let mut records: Vec<_> = records.filter(Record::has_acted).collect();
         records.sort_by_key(|record| record.head.saved);
         let file = |(number, record): (usize, &Record)| {
-            // The stored name of the protocol is not checked, and must not become a path.
-            let protocol = record.head.protocol().map_or("run", Protocol::name);
-            Some((format!("{number:03}-{protocol}.scope"), record.file()?))
+            let head = &record.head;
+            let last = head.last.as_deref().unwrap_or_default();
+            let about = format!("{number:03} {} {last}", head.protocol);
+            // A command may hold slashes and other letters that a file's name must not have.
+            let words = about.split(|letter: char| !letter.is_ascii_alphanumeric());
+            let words: Vec<_> = words.filter(|word| !word.is_empty()).take(6).collect();
+            Some(File {
+                name: format!("{}.scope", words.join("-")),
+                text: record.file()?,
+                saved: head.saved,
+            })
         };
         (1..).zip(&records).filter_map(file).collect()
     }

@@ -24,6 +24,9 @@ pub(crate) struct Head {
     pub(crate) servers: u16,
     /// The file name of the scenario that it began as.
     pub(crate) scenario: Option<String>,
+    /// The name of the example that it began as.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) example: Option<String>,
     /// The number of commands on the current branch, and the last one.
     pub(crate) commands: usize,
     pub(crate) last: Option<String>,

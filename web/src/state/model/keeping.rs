@@ -131,6 +131,7 @@ impl Model {
                 protocol: player.header().protocol.name().to_owned(),
                 servers: player.header().servers,
                 scenario: scenario.map(|scenario| scenario.file.to_owned()),
+                example: self.example().map(|example| example.name.to_owned()),
                 commands: player.commands().len(),
                 last: last.map(|timed| timed.command.to_string().chars().take(80).collect()),
                 branches: player.branches().len(),

@@ -114,13 +114,12 @@ impl Model {
         self.open_stored(record, Origin::History { slot, text })
     }
 
-    /// Whether a stored run comes from this run's text. A file that was saved again may keep its source, so only the
-    /// reader's acts go before a change of the file.
+    /// Whether a stored run comes from this run's text. A file that is saved again keeps its source, so its commands decide.
     fn is_source_of(&self, stored: &Record) -> bool {
         match self.saved_run() {
             Some(Ok(saved)) => {
-                saved.run.source() == stored.run.source()
-                    && (stored.has_acted() || stored.run == saved.run)
+                stored.run.extends(&saved.run)
+                    && (stored.has_acted() || saved.run.extends(&stored.run))
             }
             _ => stored.run.source() == self.source,
         }
@@ -235,7 +234,9 @@ impl Model {
     /// Returns whether that run is coming.
     pub(crate) fn open_source(&mut self, is_file: bool) -> bool {
         let needs_replay = self.saved_run().is_some() || is_file && self.player.is_recording();
-        needs_replay && (self.open_text(&self.source.clone(), &[], Way::AddressedFile)).is_ok()
+        !self.is_met_at_instant
+            && needs_replay
+            && (self.open_text(&self.source.clone(), &[], Way::AddressedFile)).is_ok()
     }
 
     pub(crate) fn refuse_file(&mut self, name: &str, mut errors: Vec<String>) {

@@ -46,7 +46,7 @@ impl Page {
         let stamp = self.effects.iter().rev().find_map(|effect| match effect {
             Effect::Stamp {
                 stamp, bookmark, ..
-            } => Some((stamp.clone(), *bookmark)),
+            } => Some((stamp.clone(), bookmark.clone())),
             _ => None,
         });
         let (stamp, bookmark) = stamp.unwrap();
@@ -426,8 +426,13 @@ fn a_reload_during_a_lecture_keeps_a_question_unanswered() {
 
 /// A run of each kind, in Present.
 fn lectures() -> impl Iterator<Item = Page> {
-    let ways: [fn() -> Page; 5] = [
+    let ways: [fn() -> Page; 6] = [
         partition,
+        || {
+            let mut page = Page::still();
+            find_disaster(&mut page);
+            page
+        },
         || Page::at("?paused"),
         || Page::at("?paused&scenario=leader-crash"),
         || {

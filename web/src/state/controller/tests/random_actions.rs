@@ -242,16 +242,14 @@ fn random_actions_never_panic_undo_is_redone_and_no_run_with_actions_disappears(
             );
             let (run, old) = (page.model.number(), page.model.player().clone());
             page.act(action);
-            if page.model.number() != run {
-                if old.is_edited() {
-                    replaced += 1;
-                    let reachable = reachable(&page);
-                    for branch in branches(&old) {
-                        assert!(
-                            reachable.contains(&branch),
-                            "{branch} is not among {reachable:#?}"
-                        );
-                    }
+            if page.model.number() != run && old.is_edited() {
+                replaced += 1;
+                let reachable = reachable(&page);
+                for branch in branches(&old) {
+                    assert!(
+                        reachable.contains(&branch),
+                        "{branch} is not among {reachable:#?}"
+                    );
                 }
             }
             match dice.below(8) {

@@ -5,6 +5,7 @@ use quorumscope_core::script::{Protocol, link};
 
 use super::*;
 use crate::browser::fake::{Storage, WINDOW, Window};
+use crate::state::launch::launch;
 use crate::state::lecture::Lecture;
 use crate::state::library::MAX_VIEWED_RUNS;
 use crate::state::model::Way;
@@ -230,9 +231,10 @@ fn a_full_storage_keeps_its_runs_offers_all_as_files_and_takes_a_refused_run_onc
 
     let files = tab.library().files();
     assert_eq!(files.len(), count);
-    for (number, (name, text)) in files.iter().enumerate() {
+    for (number, file) in files.iter().enumerate() {
         let mut other = Tab::open(&Storage::default());
-        other.model.open_file(name, text);
+        other.model.open_file(&file.name, &file.text);
+        assert!(file.name.ends_with("-raft-client-B-create-mine.scope"));
         assert_eq!(other.model.notices(), []);
         assert!(other.model.script().contains(&format!("/mine-{number}-")));
         assert!(other.model.player.is_edited());
@@ -247,6 +249,47 @@ fn a_full_storage_keeps_its_runs_offers_all_as_files_and_takes_a_refused_run_onc
             .iter()
             .any(|(_, text)| text.contains(&refused))
     );
+}
+
+#[test]
+fn acts_that_a_full_storage_has_refused_are_stored_after_a_reload_or_refused_again() {
+    let mut local = Storage::default();
+    let mut tab = Tab::open(&local);
+    tab.act(0);
+    local.quota = Some(own_runs(&local)[0].1.len() + 10);
+    tab.window.local = local.clone();
+    tab.reload();
+    tab.act(1);
+    tab.reload();
+    tab.model.store();
+    assert!(tab.library().refusal.is_some());
+
+    tab.window.local.quota = None;
+    tab.reload();
+    tab.model.store();
+    let stored = own_runs(&local);
+    assert!(matches!(&stored[..], [(_, text)] if text.contains("/mine-1-")));
+}
+
+#[test]
+fn an_example_is_listed_under_its_name() {
+    let mut tab = Tab::open(&Storage::default());
+    tab.show_example(1);
+    tab.act(0);
+    let head = tab.model.recent_runs().remove(0).head.unwrap();
+    assert_eq!(head.example.as_deref(), Some("A watch fires once"));
+}
+
+#[test]
+fn a_saved_run_stands_at_the_instant_that_its_address_names() {
+    let file = saved_file("S2");
+    let fragment = format!("#run={}&at=420ms", link::encode(&file));
+    for (script, fragment, start) in [(&file[..], "", "420ms"), ("", &fragment, "")] {
+        let (mut model, _) = launch(script, fragment, "laboratory", start, &[]);
+        model.keep_runs(true);
+        assert!(!model.open_source(false));
+        assert_eq!(model.player.now(), Time::from_millis(420));
+    }
 }
 
 /// A saved run with two branches, of which Redo returns to the first.
@@ -275,7 +318,7 @@ fn a_saved_run_opens_whole_however_its_text_arrives() {
         |model, text| {
             model
                 .load_fragment(&format!("#run={}", link::encode(text)))
-                .unwrap()
+                .unwrap();
         },
         |model, text| {
             *model = Model::open(text, &[]);
@@ -325,6 +368,7 @@ fn a_reload_keeps_the_acts_in_an_addressed_file_and_else_shows_the_file_as_it_is
         (true, "S2", true),
         (false, "S2", true),
         (false, "S3", false),
+        (true, "S3", false),
     ] {
         let window = Window::default();
         let mut tab = load(&window, &saved_file("S2"));
@@ -335,7 +379,7 @@ fn a_reload_keeps_the_acts_in_an_addressed_file_and_else_shows_the_file_as_it_is
         let stamp = tab.library().stamp.clone();
         let mut reloaded = load(&window, &saved_file(server));
         assert_eq!(reloaded.model.resume(stamp, true), resumes, "{server}");
-        assert_eq!(reloaded.model.script().contains("/mine-"), acts);
+        assert_eq!(reloaded.model.script().contains("/mine-"), acts && resumes);
     }
 }
 
