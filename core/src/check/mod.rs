@@ -52,7 +52,8 @@ use clients::{
 };
 use glance::{Answer, Glance, Past};
 use service::{
-    AcknowledgedWrites, EphemeralOwners, ExactlyOnce, FailedWrites, MovedSessions, SequentialNames,
+    AcknowledgedWrites, ConfigZnode, EphemeralOwners, ExactlyOnce, FailedWrites, MovedSessions,
+    SequentialNames, SessionTimeouts,
 };
 use zab::{
     Agreement, CommittedLogDurability, GlobalPrimaryOrder, Integrity, LeaderLogCompleteness,
@@ -320,9 +321,11 @@ invariants! {
     Zab legal_messages: LegalMessages,
     Both exactly_once: ExactlyOnce,
     Both ephemeral_owners: EphemeralOwners,
+    Both session_timeouts: SessionTimeouts,
     Both moved_sessions: MovedSessions,
     Both failed_writes: FailedWrites,
     Both sequential_names: SequentialNames,
+    Both config_znode: ConfigZnode,
     Both acknowledged_writes: AcknowledgedWrites,
     Both watch_before_state: WatchBeforeState,
     Both expected_events: ExpectedEvents,
@@ -430,6 +433,7 @@ impl Monitor {
             Some(touched) => self.look_at(world, touched.server, touched.log_from),
             None => self.listen(world),
         }
+        self.follow_sessions(world);
         self.violations.0.len() > known
     }
 
@@ -447,7 +451,27 @@ impl Monitor {
             );
         }
         self.listen(world);
+        self.follow_sessions(world);
         self.violations.0.len() > known
+    }
+
+    fn follow_sessions(&mut self, world: &World) {
+        if world.clients().next().is_some() {
+            self.invariants.session_timeouts.follow(world);
+        }
+    }
+
+    /// Objects to an answer that has overtaken an event. Without the rule `event_before_reply`, the event follows right
+    /// behind the answer, and is reported when it comes.
+    fn follow_watches(&mut self, world: &World, call: &Call) {
+        let name = WatchBeforeState::PROPERTY.name;
+        if self.holds(name) && world.settings().service_rules.event_before_reply {
+            let outcome = (self.invariants.watch_before_state).follow(&self.history, call);
+            if outcome.is_err() {
+                self.history.condemn(call.id, name);
+            }
+            self.note::<WatchBeforeState>(world, outcome);
+        }
     }
 
     fn look_at(&mut self, world: &World, server: ServerId, log_from: Option<Index>) {
@@ -512,6 +536,7 @@ impl Monitor {
             let Some(call) = self.history.call(id).cloned() else {
                 continue;
             };
+            self.follow_watches(world, &call);
             if call.reply().is_none() {
                 continue;
             }

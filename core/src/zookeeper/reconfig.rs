@@ -136,6 +136,18 @@ impl Members {
         Data::from(text.as_str())
     }
 
+    /// Whether the text of `/zookeeper/config` lists exactly these members, at whichever version.
+    pub(crate) fn are_listed_in(&self, text: &[u8]) -> bool {
+        let own = self.text(Zxid::ZERO);
+        let without_version = own.bytes().strip_suffix(b"0");
+        without_version.is_some_and(|lines| text.starts_with(lines))
+    }
+
+    /// How many voters and observers there are.
+    pub(crate) fn len(&self) -> usize {
+        self.0.len()
+    }
+
     /// Bytes that they take in a transaction.
     pub(super) fn size(&self) -> usize {
         self.text(Zxid::ZERO).len()

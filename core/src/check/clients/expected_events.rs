@@ -53,8 +53,7 @@ impl Invariant for ExpectedEvents {
     fn notice(&mut self, heard: &Heard) -> Result<(), Clash> {
         let (client, notice) = (heard.client, &heard.notice);
         let is_leftover = self.track_leftover_watch(heard);
-        // Two watches of one znode that is gone are told of it one by one after a reconnection.
-        if notice.expected || notice.zxid.is_none() || is_leftover {
+        if notice.expected || is_leftover {
             return Ok(());
         }
         let (event, path) = (&notice.event, &notice.event.path);
@@ -82,7 +81,7 @@ mod tests {
             let accepts = |events: &[(char, &str, _)]| {
                 let mut tale = Tale::new();
                 let mut notify = |(client, path, kind), zxid| {
-                    let mut notice = told(path, zxid, 6, false);
+                    let mut notice = told(path, zxid, 6, Option::is_none(&zxid));
                     notice.event.kind = kind;
                     tale.notice(client, notice).is_empty()
                 };
@@ -100,8 +99,10 @@ mod tests {
     fn an_event_that_no_watch_waits_for_is_found() {
         let mut tale = Tale::new();
         assert!(tale.notice('A', told("/a", Some(7), 6, true)).is_empty());
-        assert!(tale.notice('A', told("/a", None, 6, false)).is_empty());
-        let objections = tale.notice('A', told("/a", Some(8), 7, false));
-        assert_eq!(objections, ["expected_events"]);
+        assert!(tale.notice('A', told("/a", None, 6, true)).is_empty());
+        for zxid in [Some(8), None] {
+            let objections = Tale::new().notice('A', told("/a", zxid, 7, false));
+            assert_eq!(objections, ["expected_events"]);
+        }
     }
 }

@@ -14,11 +14,11 @@ use imbl::{OrdMap, OrdSet, Vector};
 use super::freshness::{Floor, Freshness};
 use super::verdict::Verdict;
 use crate::client::{Operation, State};
-use crate::ids::{ClientId, EventId, ServerId};
+use crate::ids::{ClientId, ConnectionId, EventId, ServerId};
 use crate::sim::{ClientNode, World};
 use crate::spec::Ability;
 use crate::time::Time;
-use crate::zookeeper::{ErrorCode, Reply, Request, SessionId, Xid, Zxid, path};
+use crate::zookeeper::{ErrorCode, Identities, Perms, Reply, Request, SessionId, Xid, Zxid, path};
 
 /// How many operations a history remembers. The oldest is forgotten first, and from then on the
 /// history no longer begins with the ensemble.
@@ -53,6 +53,8 @@ pub struct Call {
     /// The server that its client was connected with: when it was answered, or else when it was
     /// asked for.
     pub server: ServerId,
+    /// The connection that its client had when it ended.
+    pub(in crate::check) connection: Option<ConnectionId>,
     /// Its number within the session, once it is known.
     pub(in crate::check) xid: Option<Xid>,
     /// The event at which it was asked for.
@@ -160,6 +162,8 @@ pub struct History {
     complete: bool,
     /// The znodes below which a client has asked for a create or a delete outside any recipe.
     pub(super) edited: OrdSet<Arc<str>>,
+    /// The paths for which a client has asked for a list that denies READ to some clients.
+    restricted: OrdSet<Arc<str>>,
 }
 
 impl History {
@@ -250,6 +254,9 @@ impl History {
             {
                 self.record_edit(request);
             }
+            if let Some(request) = &operation.request {
+                self.record_restriction(request);
+            }
             process.waiting.push_back(id);
         }
         // A client's operations end in the order in which it has asked for them.
@@ -282,6 +289,27 @@ impl History {
         }
     }
 
+    fn record_restriction(&mut self, request: &Request) {
+        match request {
+            Request::Multi(parts) => parts.iter().for_each(|part| self.record_restriction(part)),
+            Request::Create { path, acl, .. } | Request::SetAcl { path, acl, .. }
+                if !acl.allows(Perms::READ, &Identities::default()) =>
+            {
+                self.restricted.insert(path.clone());
+            }
+            _ => {}
+        }
+    }
+
+    /// Whether some client may have lacked the permission to read a znode.
+    pub(super) fn may_be_unreadable(&self, path: &str) -> bool {
+        /// The digits that end the name of a sequential znode.
+        const SEQUENCE_DIGITS: usize = 10;
+        let prefix = path.get(..path.len().saturating_sub(SEQUENCE_DIGITS));
+        self.restricted.contains(path)
+            || prefix.is_some_and(|prefix| self.restricted.contains(prefix))
+    }
+
     /// An operation was asked for.
     pub(in crate::check) fn open(
         &mut self,
@@ -297,6 +325,7 @@ impl History {
             id,
             linearizable: request.as_ref().is_none_or(is_strict),
             unconfirmed: false,
+            connection: None,
             xid: None,
             request,
             server,
@@ -358,6 +387,7 @@ impl History {
             call.unconfirmed =
                 !Promises::of(world).read_only_is_committed && client.was_served_read_only();
             call.linearizable &= !client.has_local_session();
+            call.connection = client.connection();
         }
         self.close(id, client.server(), ending);
         true

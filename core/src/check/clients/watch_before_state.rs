@@ -1,12 +1,23 @@
 //! A client learns of a change before it sees it.
 
+use crate::check::clients::history::{Call, History};
 use crate::check::clients::notices::Heard;
+use crate::check::clients::owed_events::OwedEvents;
 use crate::check::{Clash, Invariant, Property};
 use crate::explain::Rule;
 
-/// An event carries the transaction that it tells of: nothing to remember.
+/// An event that comes late gives itself away by its transaction. An event that never comes is found among those that are owed.
 #[derive(Clone, Debug, Default)]
-pub(in crate::check) struct WatchBeforeState;
+pub(in crate::check) struct WatchBeforeState {
+    owed: OwedEvents,
+}
+
+impl WatchBeforeState {
+    /// Takes in an operation that has ended, with or without an answer.
+    pub(in crate::check) fn follow(&mut self, history: &History, call: &Call) -> Result<(), Clash> {
+        self.owed.follow(history, call)
+    }
+}
 
 impl Invariant for WatchBeforeState {
     const PROPERTY: Property = Property {
@@ -21,6 +32,7 @@ impl Invariant for WatchBeforeState {
 
     fn notice(&mut self, heard: &Heard) -> Result<(), Clash> {
         let (client, notice) = (heard.client, &heard.notice);
+        self.owed.settle(client, &notice.event);
         let Some(zxid) = notice.zxid.filter(|zxid| *zxid <= notice.seen) else {
             return Ok(());
         };
