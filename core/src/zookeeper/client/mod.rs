@@ -20,7 +20,7 @@ mod watches;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::digest::Unhashed;
+use crate::digest::{HashedIfSet, Unhashed};
 use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::random::Bits;
 use crate::time::{Duration, Time};
@@ -150,6 +150,8 @@ pub struct Client {
     /// known to nobody else.
     session_is_known: bool,
     watches: Watches,
+    /// How many requests that register its watches again will be answered before the last one.
+    earlier_batches: HashedIfSet<usize>,
     notices: Notices,
     recipes: Vec<Running>,
     recipes_begun: u64,
@@ -216,6 +218,7 @@ impl Client {
             search: None,
             session_is_known: session.is_some(),
             watches: Watches::default(),
+            earlier_batches: HashedIfSet(0),
             notices: Notices::default(),
             recipes: Vec::new(),
             recipes_begun: 0,
@@ -306,11 +309,21 @@ impl Client {
                 out.push(Output::Fact(ClientFact::Expired));
             }
             ToClient::Reply { xid, zxid, reply } => {
-                self.last_zxid = self.last_zxid.max(zxid);
+                self.note_zxid(xid, zxid);
                 self.on_reply(now, xid, zxid, reply, out);
             }
             ToClient::Event { event, zxid } => self.on_event(now, &event, zxid, out),
             ToClient::Pong => {}
+        }
+    }
+
+    /// The next connection asks only for the events after `last_zxid`. So a reply must not raise it while missed events
+    /// may still follow (`ClientCnxn.readResponse` ignores the zxid of a reply to `addauth`).
+    fn note_zxid(&mut self, xid: Xid, zxid: Zxid) {
+        match xid {
+            AUTH_XID => {}
+            SET_WATCHES_XID if self.earlier_batches.0 > 0 => self.earlier_batches.0 -= 1,
+            _ => self.last_zxid = self.last_zxid.max(zxid),
         }
     }
 
@@ -356,7 +369,9 @@ impl Client {
         for (scheme, credential) in self.credentials.iter().cloned() {
             ask(AUTH_XID, Request::AddAuth { scheme, credential });
         }
-        for lists in self.watches.batches(self.last_zxid) {
+        let batches = self.watches.batches(self.last_zxid);
+        self.earlier_batches.0 = batches.len().saturating_sub(1);
+        for lists in batches {
             ask(SET_WATCHES_XID, Request::SetWatches(Arc::new(lists)));
         }
     }
