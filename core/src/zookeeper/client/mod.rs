@@ -384,6 +384,11 @@ impl Client {
         out: &mut Vec<Output>,
     ) {
         let expected = self.watches.use_up(event);
+        // After a reconnection, a server answers each watch of a deleted znode, but the first event has used them all up
+        // (`ZKWatchManager.materialize`).
+        if !expected && zxid.is_none() {
+            return;
+        }
         self.notices.add(Notice {
             number: 0,
             time: now,
