@@ -284,6 +284,7 @@ impl Client {
             Input::Release(path) => self.release(now, &path, out),
             Input::Close => {
                 self.is_closing = true;
+                self.end_search(out);
                 self.invoke(now, None, out);
                 if self.connection.is_none() {
                     self.leave_session(now, out);

@@ -21,10 +21,11 @@ pub(super) struct Search {
 }
 
 impl Client {
-    /// It is connected: the search begins, or is over.
+    /// It is connected: the search begins, or is over. A closing client does not search, because a server that takes
+    /// writes would give it a new session.
     pub(super) fn search_if_read_only(&mut self, now: Time, out: &mut Vec<Output>) {
         self.end_search(out);
-        if self.read_only {
+        if self.read_only && !self.is_closing {
             let rest = self.timeout.fraction(1, 6);
             self.search = Some(Search {
                 asked: self.server,
