@@ -43,6 +43,7 @@ mod two_phase;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use crate::digest::HashedIfSet;
 use crate::zookeeper::{
     CreateMode, Data, DataTree, ErrorCode, Reply, Request, WatchEvent, Zxid, path,
 };
@@ -240,6 +241,8 @@ pub struct Running {
     recipe: Recipe,
     /// The znodes above and at its path that it has not seen to yet.
     to_ensure: VecDeque<Arc<str>>,
+    /// Whether it may not create the first of them, and has asked whether that znode exists.
+    is_denied: HashedIfSet<bool>,
     under_way: Option<u64>,
     connected: bool,
     begun: bool,
@@ -341,6 +344,7 @@ impl Running {
             },
             recipe: Recipe::of(&call),
             to_ensure: call.places(),
+            is_denied: HashedIfSet(false),
             call,
             under_way: None,
             connected: false,
@@ -398,15 +402,23 @@ impl Running {
     /// What it asked for is answered.
     pub(super) fn answered(&mut self, reply: &Reply) -> Option<Request> {
         self.under_way = None;
+        let was_denied = std::mem::take(&mut self.is_denied.0);
         if self.ended.is_some() || !self.connected || is_uncertain(reply) {
             return None;
         }
-        if !self.to_ensure.is_empty() {
+        if let Some(place) = self.to_ensure.front() {
             return match reply {
                 Ok(_) | Err(ErrorCode::NodeExists) => {
                     self.to_ensure.pop_front();
                     self.go_on()
                 }
+                // A server checks the parent's list first, so the znode may exist all the same.
+                Err(ErrorCode::NoAuth) if !was_denied => {
+                    self.is_denied.0 = true;
+                    let path = place.clone();
+                    Some(Request::Exists { path, watch: false })
+                }
+                Err(ErrorCode::NoNode) if was_denied => self.follow(Move::Fail(ErrorCode::NoAuth)),
                 Err(ErrorCode::NoNode) => self.follow(Move::Restore),
                 Err(code) => self.follow(Move::Fail(*code)),
             };
