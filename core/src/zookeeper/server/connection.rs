@@ -5,7 +5,7 @@ use std::hash::{Hash, Hasher};
 
 use imbl::{OrdMap, OrdSet};
 
-use super::{ByProtocol, CloseReason, Fact, Output, PeerMessage, Server, ServerFact};
+use super::{ByProtocol, CloseReason, Fact, Output, Server, ServerFact};
 use crate::concern::CallKey;
 use crate::digest::Unhashed;
 use crate::ids::ConnectionId;
@@ -116,6 +116,12 @@ impl Connection {
     /// Whether the leader has still to be told that this session's client was heard from.
     pub(super) fn will_report(&self, session: SessionId) -> bool {
         self.touched && self.session == Some(session)
+    }
+
+    /// The session, if its client was heard from since the last call.
+    pub(super) fn take_touched(&mut self) -> Option<SessionId> {
+        let was_touched = std::mem::take(&mut self.touched);
+        self.session.filter(|_| was_touched)
     }
 
     pub(super) fn new(id: ConnectionId) -> Self {
@@ -505,7 +511,10 @@ impl Server {
 
     /// The connection is gone, and with it what was kept for it.
     pub(super) fn forget_connection(&mut self, id: ConnectionId) {
-        let connection = self.connections.remove(&id);
+        let mut connection = self.connections.remove(&id);
+        if let Some(session) = connection.as_mut().and_then(Connection::take_touched) {
+            self.keep_for_report(session);
+        }
         if let Some(session) = connection.and_then(|it| it.session) {
             self.serving.leave(session, id);
             if let ByProtocol::Zab(side) = &mut self.protocol
@@ -562,30 +571,6 @@ impl Server {
             .collect();
         for id in meant {
             self.refuse(id, reason, out);
-        }
-    }
-
-    /// As follower under Raft: tells the leader whose clients were heard from since the last time.
-    pub(super) fn report_touched(&mut self, out: &mut Vec<Output>) {
-        let mut touched = Vec::new();
-        for connection in self.connections.values_mut() {
-            if std::mem::take(&mut connection.touched) {
-                touched.extend(connection.session);
-            }
-        }
-        match self.protocol {
-            ByProtocol::Raft(_) => {}
-            // The replica reports the sessions when it answers the leader's ping.
-            ByProtocol::Zab(_) => return,
-        }
-        match self.protocol.leader() {
-            Some(leader) if leader != self.protocol.id() && !touched.is_empty() => {
-                out.push(Output::Send {
-                    to: leader,
-                    message: PeerMessage::Touch(touched),
-                });
-            }
-            _ => {}
         }
     }
 }

@@ -30,6 +30,7 @@ mod watches;
 use crate::base::notes::Notes;
 use crate::concern::{self, Executions};
 use crate::contract::gated;
+use crate::digest::HashedIfSet;
 use crate::ids::{ConnectionId, ServerId};
 use crate::raft::{self, CompactError, Index, Replica};
 use crate::random::Bits;
@@ -48,6 +49,7 @@ pub use crate::raft::ReadsOutline;
 use connection::{Connection, Serving};
 use leading::Leading;
 use on_raft::outbox::Outbox;
+use on_raft::reports::Reports;
 use on_raft::side::RaftSide;
 pub use on_raft::side::RaftStart;
 use on_zab::side::ZabSide;
@@ -91,6 +93,7 @@ pub struct Server {
     serving: Serving,
     watches: WatchTable,
     outbox: Outbox,
+    reports: HashedIfSet<Reports>,
     reads: Reads,
     leading: Option<Leading>,
     leader: Option<ServerId>,
@@ -159,6 +162,7 @@ impl Server {
             serving: Serving::default(),
             watches: WatchTable::default(),
             outbox: Outbox::new(Boot(random.0)),
+            reports: HashedIfSet::default(),
             reads: Reads::default(),
             leading: None,
             leader: None,
@@ -346,6 +350,7 @@ impl Server {
                 None => CloseReason::NoLeader,
             };
             self.refuse_all(reason, out, |_, _| true);
+            self.reports.0 = Reports::default();
             self.leader = leader;
             self.looking_since = looks.then_some(now);
             match &mut self.protocol {
@@ -415,6 +420,7 @@ impl Server {
     fn keep_ticking(&mut self, now: Time, out: &mut Vec<Output>) {
         let needed = !self.connections.is_empty()
             || !self.outbox.is_empty()
+            || self.reports.0.has_any_due()
             || self.leading.as_ref().is_some_and(|leading| {
                 leading.watches_sessions() || self.protocol.service().tree().has_mortals()
             });
@@ -514,7 +520,10 @@ impl Server {
         let waits = |connection: &Connection| connection.will_report(session);
         match &self.protocol {
             ByProtocol::Zab(side) => side.replica().will_report(session),
-            ByProtocol::Raft(_) => !self.leads() && self.connections.values().any(waits),
+            ByProtocol::Raft(_) => {
+                self.reports.0.is_due(session)
+                    || !self.leads() && self.connections.values().any(waits)
+            }
         }
     }
 

@@ -2,4 +2,5 @@
 
 pub(super) mod outbox;
 pub(super) mod reconfiguration;
+pub(super) mod reports;
 pub(super) mod side;
