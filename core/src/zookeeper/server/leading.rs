@@ -167,7 +167,8 @@ impl Server {
         for session in leading.tracker.due(now) {
             let update = Update::CloseSession(Ending::Expired);
             let command = own_command(self.protocol.id(), wall, session, update);
-            if self.protocol.propose_own(now, command) {
+            if !self.protocol.has_open_handshake(session) && self.protocol.propose_own(now, command)
+            {
                 out.push(Output::Fact(Fact::Server(ServerFact::SessionSilent {
                     session,
                 })));

@@ -4,8 +4,9 @@ use super::ByProtocol;
 use super::on_raft::side::RaftSide;
 use super::on_zab::side::ZabSide;
 use crate::ids::ServerId;
+use crate::raft::Content;
 use crate::time::{Duration, Time};
-use crate::zookeeper::{Command, Request, Service, Session, SessionId};
+use crate::zookeeper::{Command, Request, Service, Session, SessionId, Update};
 
 /// The questions that a server asks whichever replica it has.
 impl ByProtocol<RaftSide, ZabSide> {
@@ -96,6 +97,22 @@ impl ByProtocol<RaftSide, ZabSide> {
         };
         let opened_with = || self.service().session(session).map(Session::timeout);
         granted.or_else(opened_with)
+    }
+
+    /// Whether a handshake with the session's password waits in the log for its commit. Its client cannot ping until then,
+    /// so its silence says nothing. Under Zab, the leader answers a handshake at once.
+    pub(super) fn has_open_handshake(&self, id: SessionId) -> bool {
+        let (Self::Raft(side), Some(session)) = (self, self.service().session(id)) else {
+            return false;
+        };
+        let log = side.replica().log();
+        log.range(side.applied().next(), log.last_index()).any(|entry| {
+            matches!(
+                &entry.content,
+                Content::Command(Command { session: of, update: Update::AttachSession { password, .. }, .. })
+                    if *of == id && *password == session.password()
+            )
+        })
     }
 
     /// Whether the replica wants nothing more done for now.
