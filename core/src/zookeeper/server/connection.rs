@@ -216,7 +216,7 @@ impl Server {
                 self.on_request(now, id, session, (xid, request), out);
             }
         }
-        self.touch_all(now, &[session]);
+        self.touch_all(now, self.id(), &[session]);
     }
 
     fn on_request(

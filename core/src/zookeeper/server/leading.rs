@@ -103,7 +103,17 @@ impl Leading {
     ) {
         let known = service.session(id);
         if let Some(session) = known.filter(|session| session.password() == password) {
-            self.tracker.touch(id, now, session.timeout());
+            self.restart_timer(id, now, session.timeout());
+        }
+    }
+
+    /// ZooKeeper's leader goes by the timeout that it was told last. Under Raft, a client with a short timeout takes no time
+    /// away from another client of the same session.
+    fn restart_timer(&mut self, id: SessionId, now: Time, timeout: Duration) {
+        let keeps_deadline = matches!(self.under_way, ByProtocol::Raft(_))
+            && self.deadline(id) > Some(now + timeout);
+        if !keeps_deadline {
+            self.tracker.touch(id, now, timeout);
         }
     }
 
@@ -118,10 +128,10 @@ impl Leading {
 }
 
 impl Server {
-    /// These sessions' clients are alive, as the leader is to know.
-    pub(super) fn touch_all(&mut self, now: Time, sessions: &[SessionId]) {
+    /// `server` has heard from these sessions' clients, as the leader is to know.
+    pub(super) fn touch_all(&mut self, now: Time, server: ServerId, sessions: &[SessionId]) {
         for id in sessions {
-            if let Some(timeout) = self.protocol.session_timeout(*id) {
+            if let Some(timeout) = self.protocol.session_timeout(*id, server) {
                 self.touch(now, *id, timeout);
             }
         }
@@ -135,7 +145,7 @@ impl Server {
         if let Some(leading) = &mut self.leading
             && self.protocol.service().session(session).is_some()
         {
-            leading.tracker.touch(session, now, timeout);
+            leading.restart_timer(session, now, timeout);
         }
     }
 
@@ -145,9 +155,7 @@ impl Server {
             return;
         };
         match self.protocol.service().session(id) {
-            Some(session) => {
-                leading.tracker.touch(id, now, session.timeout());
-            }
+            Some(session) => leading.restart_timer(id, now, session.timeout()),
             None => leading.tracker.remove(id),
         }
     }

@@ -216,9 +216,9 @@ impl Server {
                 message: PeerMessage::Forward(forward),
             } => self.propose_forwarded(now, from, forward),
             Input::Peer {
+                from,
                 message: PeerMessage::Touch(sessions),
-                ..
-            } => self.touch_all(now, &sessions),
+            } => self.touch_all(now, from, &sessions),
             input => match &mut self.protocol {
                 ByProtocol::Raft(side) => {
                     side.take(now, random, input);

@@ -89,14 +89,14 @@ impl ByProtocol<RaftSide, ZabSide> {
         matches!(self, Self::Zab(_))
     }
 
-    /// How long a session's client may be silent, where it is connected with this server.
-    pub(super) fn session_timeout(&self, session: SessionId) -> Option<Duration> {
-        let granted = match self {
-            Self::Raft(_) => None,
-            Self::Zab(side) => side.arrivals.timeout(session),
-        };
-        let opened_with = || self.service().session(session).map(Session::timeout);
-        granted.or_else(opened_with)
+    /// How long a session's client may be silent, where it is connected with `server`. Under Zab, a server knows that only
+    /// of its own connections.
+    pub(super) fn session_timeout(&self, id: SessionId, server: ServerId) -> Option<Duration> {
+        let session = self.service().session(id);
+        match self {
+            Self::Raft(_) => session.map(|session| session.timeout_at(server)),
+            Self::Zab(side) => side.arrivals.timeout(id).or(session.map(Session::timeout)),
+        }
     }
 
     /// Whether a handshake with the session's password waits in the log for its commit. Its client cannot ping until then,
