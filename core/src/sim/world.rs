@@ -353,6 +353,7 @@ impl World {
         if !self.nodes[to.position()].is_up() {
             return self.die(&message, Death::DeadServer);
         }
+        self.settle_report(&message, true);
         if let Body::Peer(message) = message.body {
             self.input(to, Input::Peer { from, message });
         }
@@ -363,6 +364,9 @@ impl World {
         let place = message.place(self.now);
         self.past.abandoned = message.abandonment().map(|cause| (message.id, cause));
         self.note_death(message.tag(), place, why, || message.body.cargo());
+        if matches!(why, Death::Cut | Death::Lost) {
+            self.settle_report(message, false);
+        }
         // The receiver had closed the connection, so nothing breaks: what it sent before still arrives.
         if why != Death::ConnectionClosed {
             self.break_connection_of(message);

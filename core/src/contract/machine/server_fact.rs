@@ -86,6 +86,13 @@ pub enum ServerFact {
     },
     /// A variant of Raft has decided differently from correct Raft.
     Deviated(Box<crate::raft::Deviation>),
+    /// A Raft follower has closed a connection, because it cannot report the client's session to its leader.
+    LeaderUnreachable {
+        /// The connection.
+        connection: ConnectionId,
+        /// The leader, which the follower still hears.
+        leader: ServerId,
+    },
 }
 
 /// Why a server closes a client connection.
@@ -134,9 +141,9 @@ impl Explain for ServerFact {
             Self::WatchesFired { event, told } => {
                 format!("tells {told} clients with watches: {event}")
             }
-            Self::ClosedConnection { .. } | Self::SkippedWrite { .. } => {
-                "closes a client's connection".into()
-            }
+            Self::ClosedConnection { .. }
+            | Self::SkippedWrite { .. }
+            | Self::LeaderUnreachable { .. } => "closes a client's connection".into(),
             Self::ConfigurationForced { configuration } => {
                 format!("uses the configuration {configuration} from its file")
             }
@@ -181,6 +188,11 @@ impl Explain for ServerFact {
             }
             Self::SkippedWrite { .. } => {
                 "it has skipped one of the client's writes, and applied a later one".into()
+            }
+            Self::LeaderUnreachable { leader, .. } => {
+                format!(
+                    "its reports do not reach the leader {leader}, so the client's session would expire"
+                )
             }
             Self::ClosedConnection { reason, .. } => match reason {
                 CloseReason::NoLeader => "it knows no leader".into(),
@@ -251,7 +263,10 @@ impl Explain for ServerFact {
                 text: "Raft assumes that a server fails only by stopping",
                 source: "Raft §2",
             },
-            Self::ClosedConnection { .. } | Self::SkippedWrite { .. } | Self::Deviated(_) => {
+            Self::ClosedConnection { .. }
+            | Self::SkippedWrite { .. }
+            | Self::LeaderUnreachable { .. }
+            | Self::Deviated(_) => {
                 return None;
             }
         })
@@ -265,6 +280,7 @@ impl Explain for ServerFact {
             | Self::ConfirmedFalsely { .. }
             | Self::ConfigurationForced { .. }
             | Self::SkippedWrite { .. }
+            | Self::LeaderUnreachable { .. }
             | Self::Deviated(_) => Weight::Turn,
             Self::ClosedConnection { .. }
             | Self::Revalidated { .. }
@@ -301,6 +317,7 @@ impl Explain for ServerFact {
             Self::VotedFalsely { .. }
             | Self::ConfirmedFalsely { .. }
             | Self::ConfigurationForced { .. }
+            | Self::LeaderUnreachable { .. }
             | Self::SkippedWrite { .. } => FactKind::Other.gist(),
             Self::Deviated(_) => FactKind::Other
                 .gist()

@@ -3,14 +3,14 @@
 use crate::base::direct::{Numbered, Refusal, path_of};
 use crate::base::notes::Notes;
 use crate::concern::{CallKey, Executions, RefusedEntry};
-use crate::ids::ServerId;
-use crate::machine::{ByProtocol, Clocks, Durable, Input, Output};
+use crate::ids::{Endpoint, ServerId};
+use crate::machine::{ByProtocol, Clocks, Durable, Input, Output, PeerMessage};
 use crate::raft::CompactError;
 use crate::random::{Bits, Random};
 use crate::server::{RaftStart, Server, ServerOutline, Start, ZabStart};
 use crate::sim::node::Occupant;
 use crate::sim::process::Process;
-use crate::sim::{Node, World, WorldFact};
+use crate::sim::{Body, InFlight, Node, World, WorldFact};
 use crate::{raft, zab};
 
 impl World {
@@ -45,6 +45,18 @@ impl World {
         } = &mut self.nodes[id.position()]
         {
             disk.read_configuration(file, founded.unwrap_or_default());
+        }
+    }
+
+    /// Tells a Raft follower what TCP would tell it about its report of live sessions. That takes no step of the server.
+    pub(in crate::sim) fn settle_report(&mut self, message: &InFlight, has_arrived: bool) {
+        if let Body::Peer(PeerMessage::Touch(sessions)) = &message.body
+            && let (Endpoint::Server(from), Endpoint::Server(to)) = (message.from, message.to)
+        {
+            let node = &mut self.nodes[from.position()];
+            if let Some(Occupant::Server(server)) = &mut node.occupant {
+                server.note_report(node.clock.local(self.now), to, sessions, has_arrived);
+            }
         }
     }
 

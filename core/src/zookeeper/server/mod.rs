@@ -221,8 +221,15 @@ impl Server {
             } => self.touch_all(now, from, &sessions),
             input => match &mut self.protocol {
                 ByProtocol::Raft(side) => {
+                    let sender = match input {
+                        Input::Peer { from, .. } => Some(from),
+                        _ => None,
+                    };
                     side.take(now, random, input);
                     self.pass_on_burst(now, out);
+                    if let Some(sender) = sender {
+                        self.repeat_failed_reports(sender, out);
+                    }
                 }
                 ByProtocol::Zab(side) => match input {
                     Input::Operator(Operator::Reconfigure(change)) => {
