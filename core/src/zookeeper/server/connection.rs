@@ -41,6 +41,8 @@ enum Waiting {
     Ping,
     /// An `addauth`. It counts at once, but not for the requests in front of it.
     Proved(Xid, Reply),
+    /// Stands for the writes that an earlier connection of the session has left at this server.
+    EarlierWrites,
 }
 
 impl Waiting {
@@ -416,6 +418,35 @@ impl Server {
         self.answer_ready(now, id, out);
     }
 
+    /// Under Zab: a server queues requests by session, so a new connection waits behind the writes of the session's
+    /// earlier connections (`CommitProcessor`). Under Raft, its handshake has followed those writes through the log.
+    pub(super) fn wait_for_earlier_writes(&mut self, id: ConnectionId, session: SessionId) {
+        if self.outbox.has_session(session)
+            && let Some(connection) = self.connections.get_mut(&id)
+        {
+            connection.waiting.push_front(Waiting::EarlierWrites);
+        }
+    }
+
+    /// Lets a session's connection go on once the writes of its earlier connections are applied.
+    pub(super) fn pass_earlier_writes(
+        &mut self,
+        now: Time,
+        session: SessionId,
+        out: &mut Vec<Output>,
+    ) {
+        let Some(id) = self.serving.of(session).next() else {
+            return;
+        };
+        if let Some(connection) = self.connections.get_mut(&id)
+            && connection.waiting.front() == Some(&Waiting::EarlierWrites)
+            && !self.outbox.has_session_beside(session, id)
+        {
+            connection.waiting.pop_front();
+            self.answer_ready(now, id, out);
+        }
+    }
+
     /// Answers what is next in line and waits for nothing, and hands on the writes that nothing
     /// holds any more.
     pub(super) fn answer_ready(&mut self, now: Time, id: ConnectionId, out: &mut Vec<Output>) {
@@ -423,7 +454,7 @@ impl Server {
         let is_next = |waiting: &mut Waiting| match waiting {
             Waiting::Decided(..) | Waiting::Proved(..) | Waiting::Read(..) | Waiting::Ping => true,
             Waiting::Linearizable { ready, .. } => *ready,
-            Waiting::Write { .. } | Waiting::Held(..) => false,
+            Waiting::Write { .. } | Waiting::Held(..) | Waiting::EarlierWrites => false,
         };
         while let Some(connection) = self.connections.get_mut(&id)
             && let Some(next) = connection.waiting.pop_front_if(is_next)
@@ -437,7 +468,7 @@ impl Server {
                 Waiting::Read(xid, request) | Waiting::Linearizable { xid, request, .. } => {
                     (xid, self.read(id, &request, out))
                 }
-                Waiting::Write { .. } | Waiting::Held(..) => continue,
+                Waiting::Write { .. } | Waiting::Held(..) | Waiting::EarlierWrites => continue,
                 Waiting::Ping => {
                     out.push(pong(id));
                     continue;

@@ -242,6 +242,9 @@ impl Server {
                 return self.after_open(&applied, out);
             }
         }
+        if applied.is_own {
+            self.pass_earlier_writes(now, session, out);
+        }
         if let Some(id) = connection {
             self.answer_write(now, id, applied.xid, applied.zxid, applied.reply, out);
         }

@@ -65,6 +65,17 @@ impl Outbox {
             .any(|outstanding| outstanding.command.session == session)
     }
 
+    /// Whether a command of the session has come over another connection than this one.
+    pub(in crate::zookeeper::server) fn has_session_beside(
+        &self,
+        session: crate::ids::SessionId,
+        connection: ConnectionId,
+    ) -> bool {
+        self.commands.iter().any(|outstanding| {
+            outstanding.command.session == session && outstanding.connection != Some(connection)
+        })
+    }
+
     pub(in crate::zookeeper::server) fn holds(&self, call: CallKey) -> bool {
         self.commands
             .iter()

@@ -137,5 +137,6 @@ impl Server {
         }
         let credentials = Credentials { session, password };
         self.welcome_fully(connection, credentials, timeout, out);
+        self.wait_for_earlier_writes(connection, session);
     }
 }
