@@ -73,7 +73,7 @@ impl Server {
         if stands_alone && !(handshake.read_only && self.is_read_only(now)) {
             return self.refuse(id, CloseReason::NoLeader, out);
         }
-        let is_behind = self.protocol.service().last_zxid() < handshake.last_zxid;
+        let is_behind = self.protocol.last_processed() < handshake.last_zxid;
         if is_behind && self.protocol.service().rules().refuse_client_ahead {
             return self.refuse(id, CloseReason::ClientIsAhead, out);
         }

@@ -6,7 +6,7 @@ use super::on_zab::side::ZabSide;
 use crate::ids::ServerId;
 use crate::raft::Content;
 use crate::time::{Duration, Time};
-use crate::zookeeper::{Command, Request, Service, Session, SessionId, Update};
+use crate::zookeeper::{Command, Request, Service, Session, SessionId, Update, Zxid};
 
 /// The questions that a server asks whichever replica it has.
 impl ByProtocol<RaftSide, ZabSide> {
@@ -21,6 +21,16 @@ impl ByProtocol<RaftSide, ZabSide> {
         match self {
             Self::Raft(side) => side.service(),
             Self::Zab(side) => side.service(),
+        }
+    }
+
+    /// The zxid with which a handshake is compared. A new Zab leader is at the start of its epoch, and so is ahead of every
+    /// truncated write that a client may have read (`Leader.startZkServer`).
+    pub(super) fn last_processed(&self) -> Zxid {
+        let applied = self.service().last_zxid();
+        match self {
+            Self::Raft(_) => applied,
+            Self::Zab(side) => applied.max(side.replica().last_zxid()),
         }
     }
 
