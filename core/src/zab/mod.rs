@@ -341,6 +341,11 @@ impl<T: Payload> Replica<T> {
         self.database.state()
     }
 
+    /// The state, for what a server records there without a transaction.
+    pub(crate) const fn database_mut(&mut self) -> &mut T::State {
+        self.database.state_mut()
+    }
+
     /// The last transaction in its state, or the start of its epoch (`lastProcessedZxid`).
     pub const fn last_zxid(&self) -> Zxid {
         self.database.last()

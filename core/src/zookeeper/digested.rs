@@ -69,6 +69,16 @@ impl<K: Ord + Clone + Hash, V: Clone + Hash> DigestedMap<K, V> {
         }
     }
 
+    /// What the map hashes, as if it had no entry at `key`.
+    pub(super) fn sum_without<Q>(&self, key: &Q) -> u64
+    where
+        K: Borrow<Q>,
+        Q: Ord + ?Sized,
+    {
+        let left_out = self.entries.get(key).map_or(0, |entry| entry.digest);
+        self.sum.wrapping_sub(left_out)
+    }
+
     /// Takes the entry out.
     pub(super) fn remove<Q>(&mut self, key: &Q) -> Option<V>
     where

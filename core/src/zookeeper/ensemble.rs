@@ -167,9 +167,13 @@ impl Ensemble {
 
     /// These belong to it from now on, which may fulfil the wish.
     pub(super) fn settle(&mut self, members: &Members, version: Zxid) {
-        if version < self.version {
-            return;
+        if version >= self.version {
+            self.replace(members, version);
         }
+    }
+
+    /// The same at any version, because a configuration file may be older than the log.
+    pub(super) fn replace(&mut self, members: &Members, version: Zxid) {
         self.members = members.clone();
         self.version = version;
         self.is_joint = false;

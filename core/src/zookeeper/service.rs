@@ -9,6 +9,7 @@ use super::{
     Change, Command, DataTree, Ensemble, ErrorCode, Pending, Reply, Request, Response, Rules,
     Session, SessionId, Stat, Txn, TxnHeader, Update, Wish, Zxid, path,
 };
+use crate::digest::Digest;
 use crate::time::{Duration, Time};
 use deleted_acls::DeletedAcls;
 
@@ -75,6 +76,13 @@ impl Service {
             snapshot.tree.copy_znode(path, &state.tree);
         }
         snapshot
+    }
+
+    /// A digest of what only transactions change under Zab. Each server writes the members by itself, so ZooKeeper leaves
+    /// `/zookeeper/config` out of its digest, too (`DigestCalculator`).
+    pub(crate) fn digest_without_members(&self) -> Digest {
+        let tree = self.tree.without_config();
+        Digest::of(&(tree, &self.sessions, &self.opened, self.last_zxid))
     }
 
     /// The ensemble's membership.

@@ -248,6 +248,12 @@ impl DataTree {
         !self.mortals.0.is_empty()
     }
 
+    /// What the tree hashes, with only the access control list of `/zookeeper/config`.
+    pub(super) fn without_config(&self) -> impl std::hash::Hash {
+        let acl = self.get(path::CONFIG).map(Znode::acl);
+        (self.nodes.sum_without(path::CONFIG), acl)
+    }
+
     /// Creates a znode and tells its parent; answers whether it was not there before, or nothing
     /// if there is no parent.
     pub(super) fn create(

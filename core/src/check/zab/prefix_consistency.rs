@@ -36,7 +36,11 @@ impl Invariant for PrefixConsistency {
             return Ok(());
         };
         let service = server.service();
-        self.compare(glance.server, service.last_zxid(), Digest::of(service))
+        self.compare(
+            glance.server,
+            service.last_zxid(),
+            service.digest_without_members(),
+        )
     }
 }
 

@@ -78,6 +78,10 @@ impl<T: Payload> Database<T> {
         &self.state
     }
 
+    pub(in crate::zab) const fn state_mut(&mut self) -> &mut T::State {
+        &mut self.state
+    }
+
     /// The last transaction that is in the state (`lastProcessedZxid`).
     pub(in crate::zab) const fn last(&self) -> Zxid {
         self.last

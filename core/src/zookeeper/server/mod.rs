@@ -366,6 +366,9 @@ impl Server {
                 ByProtocol::Zab(side) => {
                     self.outbox.give_up();
                     side.arrivals.clear();
+                    if leader.is_some() {
+                        gated!("zab", side.publish_configuration());
+                    }
                 }
             }
         }

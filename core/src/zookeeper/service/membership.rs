@@ -82,6 +82,21 @@ impl Service {
         self.last_zxid = self.last_zxid.max(zxid);
     }
 
+    /// Under Zab: records members that no transaction has brought. No watch fires, because the server has no client yet.
+    pub(in crate::zookeeper) fn adopt_members(&mut self, members: &Members, version: Zxid) {
+        if self.ensemble.members() == members && self.ensemble.version() >= version {
+            return;
+        }
+        self.ensemble.replace(members, version);
+        if let Ok(stat) = self.stat(path::CONFIG) {
+            // Every server keeps the same stat, whenever it gets here.
+            let moment = (version.max(stat.mzxid), stat.mtime);
+            let text = members.text(version);
+            self.tree
+                .set_data(path::CONFIG, Some(&text), CONFIGURED, moment);
+        }
+    }
+
     /// Installs the new members. The reply carries the new content of `/zookeeper/config`.
     pub(super) fn install_members(
         &mut self,

@@ -1,7 +1,7 @@
 //! A client's `reconfig` under Zab. The leader decides it, because only the leader knows which servers are up to date.
 
 use super::side::ZabSide;
-use crate::zab::{Configuration, ProposeError};
+use crate::zab::{Configuration, Epoch, ProposeError};
 use crate::zookeeper::{
     Command, ErrorCode, Members, Pending, Reconfig, Request, Standing, Update, Zxid,
 };
@@ -22,6 +22,20 @@ impl ZabSide {
         }
     }
 
+    /// The server begins to serve, and writes its active configuration into `/zookeeper/config`
+    /// (`ZKDatabase.initConfigInZKDatabase`). No transaction does that for a configuration that comes from a file, or whose
+    /// transaction was truncated.
+    pub(in crate::zookeeper::server) fn publish_configuration(&mut self) {
+        let active = &self.replica.membership().active;
+        let version = shown(active.version());
+        let awaits_transaction = version > self.replica.last_zxid()
+            && Epoch::of(version) == self.replica.current_epoch();
+        if !awaits_transaction {
+            let members = members_of(active);
+            self.replica.database_mut().adopt_members(&members, version);
+        }
+    }
+
     /// The session first, the right to write last of all (`PrepRequestProcessor`, `reconfig`).
     fn decide_change(
         &self,
@@ -32,9 +46,8 @@ impl ZabSide {
         self.service().check_caller(pending, command)?;
         let membership = self.replica().membership();
         let current = &membership.active;
-        let voters = current.voters().map(|(id, _)| id);
         let standing = Standing {
-            members: Members::new(voters, current.observers()),
+            members: members_of(current),
             version: shown(current.version()),
             is_changing: membership.pending().is_some(),
         };
@@ -55,6 +68,11 @@ fn shown(version: Zxid) -> Zxid {
         0 => Zxid::ZERO,
         _ => version,
     }
+}
+
+fn members_of(configuration: &Configuration) -> Members {
+    let voters = configuration.voters().map(|(id, _)| id);
+    Members::new(voters, configuration.observers())
 }
 
 fn configuration_of(members: &Members) -> Result<Configuration, ErrorCode> {
