@@ -6,12 +6,13 @@
 
 use super::reconfig::{Members, Reconfig};
 use super::{Command, ErrorCode, SessionId, Xid, Zxid};
+use crate::digest::HashedIfSet;
 use crate::ids::ServerId;
 use crate::quorum::is_majority;
 use crate::time::Time;
 
-/// The fewest voters that a client can leave: with one, the server would stand alone, which is
-/// another program (`standaloneEnabled`).
+/// The fewest voters that a client can leave under `standaloneEnabled`: a single voter would be a standalone server, which
+/// is another program.
 const FEWEST_VOTERS: usize = 2;
 
 /// The members of the ensemble, the version of that membership, and any pending change.
@@ -19,6 +20,8 @@ const FEWEST_VOTERS: usize = 2;
 pub struct Ensemble {
     /// Whether clients may ask for another (`reconfigEnabled`).
     is_open: bool,
+    /// Whether it began as one voter with observers, which ZooKeeper starts only under `standaloneEnabled=false`.
+    began_with_one_voter: HashedIfSet<bool>,
     members: Members,
     version: Zxid,
     /// Under Raft: the log is between two configurations.
@@ -62,7 +65,18 @@ impl Standing {
         change: &Reconfig,
         has_quorum: impl FnOnce(&Members) -> bool,
     ) -> Result<Members, ErrorCode> {
-        if self.members.voters().count() < FEWEST_VOTERS {
+        self.decide_in(&Ensemble::default(), change, has_quorum)
+    }
+
+    /// The same for an ensemble that may have begun with one voter. An ensemble that has one voter now also runs under
+    /// `standaloneEnabled=false`, unless it has never been more than one server.
+    pub(super) fn decide_in(
+        &self,
+        ensemble: &Ensemble,
+        change: &Reconfig,
+        has_quorum: impl FnOnce(&Members) -> bool,
+    ) -> Result<Members, ErrorCode> {
+        if self.members.len() <= 1 && self.version == Zxid::ZERO {
             return Err(ErrorCode::Unimplemented);
         }
         if self.is_changing {
@@ -72,7 +86,10 @@ impl Standing {
             return Err(ErrorCode::BadVersion);
         }
         let members = self.members.after(change);
-        if members.voters().count() < FEWEST_VOTERS {
+        let allows_one_voter =
+            ensemble.began_with_one_voter.0 || self.members.voters().count() == 1;
+        let fewest = if allows_one_voter { 1 } else { FEWEST_VOTERS };
+        if members.voters().count() < fewest {
             return Err(ErrorCode::BadArguments);
         }
         if !has_quorum(&members) {
@@ -87,6 +104,7 @@ impl Ensemble {
     pub fn founded(members: Members, is_open: bool) -> Self {
         Self {
             is_open,
+            began_with_one_voter: HashedIfSet(members.voters().count() == 1 && members.len() > 1),
             members,
             ..Self::default()
         }
@@ -114,7 +132,7 @@ impl Ensemble {
 
     /// Whether several servers make it up; one by itself keeps no account of it.
     pub(super) fn is_of_several(&self) -> bool {
-        self.members.voters().count() >= FEWEST_VOTERS
+        self.members.len() > 1
     }
 
     pub(super) fn standing(&self) -> Standing {
@@ -226,7 +244,15 @@ mod tests {
         let stale = Zxid::new(0, 6);
         let here = servers(&[1, 2]);
         for (standing, change, outcome) in [
-            (standing(&[1], true), from(stale, &[9]), Err(Unimplemented)),
+            (
+                Standing {
+                    version: Zxid::ZERO,
+                    ..standing(&[1], true)
+                },
+                from(stale, &[9]),
+                Err(Unimplemented),
+            ),
+            (standing(&[1], false), from(version, &[2]), Ok(voters(&[2]))),
             (
                 standing(&[1, 2, 3], true),
                 from(stale, &[9]),

@@ -122,7 +122,7 @@ impl ErrorCode {
                 "the new configuration is not valid: most often it has fewer than two voters"
             }
             (Self::Unimplemented, Request::Reconfig(_)) => {
-                "an ensemble with a single voter cannot be reconfigured"
+                "a standalone server cannot be reconfigured"
             }
             (Self::AuthFailed, Request::AddAuth { .. }) => self.explain(),
             (Self::AuthFailed, _) => {

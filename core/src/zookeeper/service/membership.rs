@@ -35,7 +35,10 @@ impl Service {
             return Err(ErrorCode::ReconfigDisabled);
         }
         let has_quorum = |members: &Members| members.is_quorum(&command.in_step);
-        let members = self.ensemble.standing().decide(change, has_quorum)?;
+        let members = self
+            .ensemble
+            .standing()
+            .decide_in(&self.ensemble, change, has_quorum)?;
         self.may_configure(&nothing, command)?;
         Ok(members)
     }

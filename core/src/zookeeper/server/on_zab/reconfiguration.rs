@@ -51,7 +51,7 @@ impl ZabSide {
             version: shown(current.version()),
             is_changing: membership.pending().is_some(),
         };
-        let members = standing.decide(change, |members| {
+        let members = standing.decide_in(self.service().ensemble(), change, |members| {
             let may = configuration_of(members).map(|it| self.replica().may_reconfigure(&it));
             may != Ok(Err(ProposeError::NoQuorumOfNewConfiguration))
         })?;
