@@ -11,7 +11,7 @@ use crate::bandwidth::Bandwidth;
 use crate::base::direct::Assignment;
 use crate::explain::{Explain, Rule, Weight};
 use crate::gist::{FactKind, Gist};
-use crate::ids::{Endpoint, ServerId};
+use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::raft::Index;
 use crate::sentence::entries;
 use crate::time::Duration;
@@ -60,6 +60,8 @@ pub(super) enum Finding {
     },
     /// A client's handshake has met a cut link while the timeout of its session runs.
     Unreachable(ServerId),
+    /// A client cannot open a connection, because the link from the server to the client is cut.
+    OneWay { client: ClientId, server: ServerId },
 }
 
 impl From<Finding> for Fact {
@@ -158,11 +160,15 @@ impl World {
         if let Fact::World(WorldFact::TimerSet { .. }) = record.fact {
             self.forced_timeout = Some(record.event);
         }
-        if let Some((client, server)) = self.futile_handshake(&record.fact) {
-            let (who, fact) = (Some(client.into()), Finding::Unreachable(server).into());
+        let at_a_cut = match self.one_way_handshake(&record.fact) {
+            Some((client, server)) => Some((client, Finding::OneWay { client, server })),
+            None => (self.futile_handshake(&record.fact))
+                .map(|(client, server)| (client, Finding::Unreachable(server))),
+        };
+        if let Some((client, finding)) = at_a_cut {
             return Some(Record {
-                who,
-                fact,
+                who: Some(client.into()),
+                fact: finding.into(),
                 ..*record
             });
         }
@@ -209,6 +215,7 @@ impl Explain for Diagnosis {
                 )
             }
             Finding::Unreachable(server) => format!("tries the unreachable server {server}"),
+            Finding::OneWay { server, .. } => format!("cannot open a connection to {server}"),
         }
     }
 
@@ -219,6 +226,9 @@ impl Explain for Diagnosis {
                 format!("{leader} sent it the missing {}", entries(first.number(), through.number()))
             }
             Finding::Stalled { message, why, .. } => why.reason(message.from, message.to),
+            Finding::OneWay { client, server } => {
+                format!("the link {server} → {client} is cut, and a connection needs both directions")
+            }
             Finding::Unreachable(_) => {
                 "it does not know that the link is cut. The wait uses up part of its session timeout".into()
             }
@@ -256,7 +266,7 @@ impl Explain for Diagnosis {
 
     fn weight(&self) -> Weight {
         match *self.0 {
-            Finding::Stalled { is_news: true, .. } => Weight::Step,
+            Finding::Stalled { is_news: true, .. } | Finding::OneWay { .. } => Weight::Step,
             Finding::Stalled { .. } => Weight::Quiet,
             _ => Weight::Turn,
         }
@@ -269,9 +279,9 @@ impl Explain for Diagnosis {
             Finding::Remark(_) | Finding::Act(_) => FactKind::Other.gist(),
             Finding::Requested { .. } => FactKind::Act.gist(),
             Finding::Stalled { message, .. } => FactKind::Routine.gist().peer(message.to),
-            Finding::CaughtUp { leader: peer, .. } | Finding::Unreachable(peer) => {
-                FactKind::Routine.gist().peer(*peer)
-            }
+            Finding::CaughtUp { leader: peer, .. }
+            | Finding::OneWay { server: peer, .. }
+            | Finding::Unreachable(peer) => FactKind::Routine.gist().peer(*peer),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Finds the attempts to connect that can cost a client its session.
+//! Explains handshakes: those that meet a cut, and those that get another timeout than they ask for.
 
 use crate::client::State;
 use crate::ids::{ClientId, Endpoint, ServerId};
@@ -7,6 +7,20 @@ use crate::sim::{BodyKind, Death, Fact, World, WorldFact};
 use crate::zookeeper::FrameKind;
 
 impl World {
+    /// The ends of a handshake that has reached its server's machine, although the way back is cut.
+    pub(in crate::sim) fn one_way_handshake(&self, fact: &Fact) -> Option<(ClientId, ServerId)> {
+        match *fact {
+            Fact::World(WorldFact::MessageDied {
+                kind: BodyKind::Frame(FrameKind::Connect),
+                from: Endpoint::Client(client),
+                to: Endpoint::Server(server),
+                why: Death::ConnectionClosed,
+                ..
+            }) if self.network.is_cut(server.into(), client.into()) => Some((client, server)),
+            _ => None,
+        }
+    }
+
     /// The ends of a handshake that is lost at a cut, although its client could reach another server. Only a session that
     /// can still expire counts, so that a long partition does not fill the story.
     pub(in crate::sim) fn futile_handshake(&self, fact: &Fact) -> Option<(ClientId, ServerId)> {
