@@ -60,6 +60,12 @@ pub(super) enum Finding {
     },
     /// A client's handshake has met a cut link while the timeout of its session runs.
     Unreachable(ServerId),
+    /// A new session has another timeout than its client has asked for, because of a limit of so many ticks.
+    OtherTimeout {
+        asked: Duration,
+        granted: Duration,
+        ticks: u64,
+    },
     /// A client cannot open a connection, because the link from the server to the client is cut.
     OneWay { client: ClientId, server: ServerId },
 }
@@ -160,12 +166,7 @@ impl World {
         if let Fact::World(WorldFact::TimerSet { .. }) = record.fact {
             self.forced_timeout = Some(record.event);
         }
-        let at_a_cut = match self.one_way_handshake(&record.fact) {
-            Some((client, server)) => Some((client, Finding::OneWay { client, server })),
-            None => (self.futile_handshake(&record.fact))
-                .map(|(client, server)| (client, Finding::Unreachable(server))),
-        };
-        if let Some((client, finding)) = at_a_cut {
+        if let Some((client, finding)) = self.diagnose_handshake(&record.fact) {
             return Some(Record {
                 who: Some(client.into()),
                 fact: finding.into(),
@@ -175,7 +176,8 @@ impl World {
         let is_forced = (self.forced_timeout)
             .is_some_and(|event| event == record.event || Some(event) == record.cause);
         let finding = match record.who? {
-            Endpoint::Client(client) => self.diagnose_watches(client, &record.fact),
+            Endpoint::Client(client) => (self.diagnose_watches(client, &record.fact))
+                .or_else(|| self.diagnose_session_timeout(client, &record.fact)),
             Endpoint::Server(_) if is_forced => None,
             Endpoint::Server(server) => (self.diagnose_timeout(server, &record.fact))
                 .or_else(|| self.diagnose_catch_up(server, &record.fact)),
@@ -215,6 +217,13 @@ impl Explain for Diagnosis {
                 )
             }
             Finding::Unreachable(server) => format!("tries the unreachable server {server}"),
+            Finding::OtherTimeout { asked, granted, .. } => {
+                format!(
+                    "gets a session timeout of {} ms instead of {} ms",
+                    granted.as_millis(),
+                    asked.as_millis()
+                )
+            }
             Finding::OneWay { server, .. } => format!("cannot open a connection to {server}"),
         }
     }
@@ -226,6 +235,10 @@ impl Explain for Diagnosis {
                 format!("{leader} sent it the missing {}", entries(first.number(), through.number()))
             }
             Finding::Stalled { message, why, .. } => why.reason(message.from, message.to),
+            Finding::OtherTimeout { asked, granted, ticks } if granted < asked => {
+                format!("a server grants at most {ticks} ticks")
+            }
+            Finding::OtherTimeout { ticks, .. } => format!("a server grants at least {ticks} ticks"),
             Finding::OneWay { client, server } => {
                 format!("the link {server} → {client} is cut, and a connection needs both directions")
             }
@@ -276,7 +289,9 @@ impl Explain for Diagnosis {
         match &*self.0 {
             Finding::SlowLink { peer, .. } => FactKind::Timeout.gist().peer(*peer),
             Finding::Watches { path, .. } => FactKind::Other.gist().key(Some(path)),
-            Finding::Remark(_) | Finding::Act(_) => FactKind::Other.gist(),
+            Finding::Remark(_) | Finding::Act(_) | Finding::OtherTimeout { .. } => {
+                FactKind::Other.gist()
+            }
             Finding::Requested { .. } => FactKind::Act.gist(),
             Finding::Stalled { message, .. } => FactKind::Routine.gist().peer(message.to),
             Finding::CaughtUp { leader: peer, .. }

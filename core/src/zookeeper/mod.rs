@@ -68,6 +68,7 @@ pub use rules::Rules;
 pub use service::Service;
 pub use session::{REMEMBERED_REPLIES, Seat, Session};
 pub use stat::{ANY_VERSION, Owner, Stat, Version};
+pub(crate) use tracker::{LEAST_TICKS, MOST_TICKS};
 pub use tracker::{SessionTracker, negotiate};
 pub use tree::{DataTree, Znode};
 pub use txn::{Change, Txn, TxnHeader};

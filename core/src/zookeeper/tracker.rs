@@ -10,9 +10,9 @@ use super::digested::DigestedMap;
 use crate::time::{Duration, Time};
 
 /// The shortest session timeout, in ticks.
-const LEAST_TICKS: u64 = 2;
+pub(crate) const LEAST_TICKS: u64 = 2;
 /// The longest session timeout, in ticks.
-const MOST_TICKS: u64 = 20;
+pub(crate) const MOST_TICKS: u64 = 20;
 
 /// The timeout that a session gets when its client asks for `timeout`: between 2 and 20 ticks.
 pub fn negotiate(timeout: Duration, tick: Duration) -> Duration {

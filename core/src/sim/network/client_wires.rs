@@ -2,7 +2,7 @@
 
 use super::in_flight::{Body, Death, InFlight, Parcel};
 use crate::ids::{ClientId, ConnectionId, Endpoint, EventId, ServerId};
-use crate::machine::{ClientInput, Input, PeerMessage, ToServer};
+use crate::machine::{ClientInput, FrameKind, Input, PeerMessage};
 use crate::sim::world::World;
 
 /// A connection, as the network knows it. Each end is open until it closes or learns that the other
@@ -161,7 +161,7 @@ impl World {
             Body::ToServer(..) | Body::Peer(_) if !wire.server_open => self.refuse_frame(&message),
             // TCP opens a connection only if the server's answer gets back, so the process never sees this handshake.
             Body::ToServer(_, ref frame)
-                if matches!(**frame, ToServer::Connect { .. })
+                if frame.kind() == FrameKind::Connect
                     && self.network.is_cut(message.to, message.from) =>
             {
                 self.die(&message, Death::ConnectionClosed);

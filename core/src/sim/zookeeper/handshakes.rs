@@ -1,34 +1,44 @@
 //! Explains handshakes: those that meet a cut, and those that get another timeout than they ask for.
 
-use crate::client::State;
+use crate::client::{ClientFact, State};
 use crate::ids::{ClientId, Endpoint, ServerId};
+use crate::sim::diagnosis::Finding;
 use crate::sim::health::{Health, has_quorum, leader_of};
 use crate::sim::{BodyKind, Death, Fact, World, WorldFact};
-use crate::zookeeper::FrameKind;
+use crate::zookeeper::{FrameKind, LEAST_TICKS, MOST_TICKS};
 
 impl World {
-    /// The ends of a handshake that has reached its server's machine, although the way back is cut.
-    pub(in crate::sim) fn one_way_handshake(&self, fact: &Fact) -> Option<(ClientId, ServerId)> {
-        match *fact {
-            Fact::World(WorldFact::MessageDied {
-                kind: BodyKind::Frame(FrameKind::Connect),
-                from: Endpoint::Client(client),
-                to: Endpoint::Server(server),
-                why: Death::ConnectionClosed,
-                ..
-            }) if self.network.is_cut(server.into(), client.into()) => Some((client, server)),
-            _ => None,
-        }
+    /// Notices that a new session has not got the timeout that its client has asked for.
+    pub(in crate::sim) fn diagnose_session_timeout(
+        &self,
+        client: ClientId,
+        fact: &Fact,
+    ) -> Option<Finding> {
+        let Fact::Client(ClientFact::Connected { resumed: false, .. }) = fact else {
+            return None;
+        };
+        let process = self.client(client)?.process();
+        let asked = process.wanted_timeout();
+        let granted = process.timeout();
+        let ticks = if granted < asked {
+            MOST_TICKS
+        } else {
+            LEAST_TICKS
+        };
+        (asked != granted).then_some(Finding::OtherTimeout {
+            asked,
+            granted,
+            ticks,
+        })
     }
 
-    /// The ends of a handshake that is lost at a cut, although its client could reach another server. Only a session that
-    /// can still expire counts, so that a long partition does not fill the story.
-    pub(in crate::sim) fn futile_handshake(&self, fact: &Fact) -> Option<(ClientId, ServerId)> {
+    /// Explains a handshake that is lost at a cut, or that has reached its server's machine although the way back is cut.
+    pub(in crate::sim) fn diagnose_handshake(&self, fact: &Fact) -> Option<(ClientId, Finding)> {
         let Fact::World(WorldFact::MessageDied {
             kind: BodyKind::Frame(FrameKind::Connect | FrameKind::Connected),
             from,
             to,
-            why: Death::Cut,
+            why,
             ..
         }) = *fact
         else {
@@ -39,6 +49,19 @@ impl World {
         else {
             return None;
         };
+        let is_one_way = why == Death::ConnectionClosed
+            && from == client.into()
+            && self.network.is_cut(to, from);
+        if (why == Death::Cut || is_one_way) && self.is_futile(client, server) == Some(true) {
+            Some((client, Finding::Unreachable(server)))
+        } else {
+            is_one_way.then_some((client, Finding::OneWay { client, server }))
+        }
+    }
+
+    /// Whether a client waits for this server, although it could reach another. Only a session that can still expire
+    /// counts, so that a long partition does not fill the story.
+    fn is_futile(&self, client: ClientId, server: ServerId) -> Option<bool> {
         let (health, process) = (Health { world: self }, self.client(client)?.process());
         let session = process.session()?.session;
         let leader = leader_of(self).and_then(|leader| self.server(leader));
@@ -51,6 +74,6 @@ impl World {
                 && health.carries(*other, client)
         });
         let waits = (process.state(), process.server()) == (State::Connecting, server);
-        (waits && can_expire && has_choice).then_some((client, server))
+        Some(waits && can_expire && has_choice)
     }
 }

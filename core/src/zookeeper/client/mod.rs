@@ -656,6 +656,11 @@ impl Client {
         self.timeout
     }
 
+    /// The session timeout that it asks for.
+    pub(crate) const fn wanted_timeout(&self) -> Duration {
+        self.wanted_timeout
+    }
+
     /// The highest zxid it has seen.
     pub fn last_zxid(&self) -> Zxid {
         self.last_zxid
