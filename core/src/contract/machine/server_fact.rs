@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::explain::{Explain, Rule, Weight};
 use crate::gist::{FactKind, Gist};
 use crate::ids::{ClientId, ConnectionId, ServerId};
+use crate::time::Duration;
 use crate::zookeeper::{SessionId, WatchEvent, Xid};
 
 /// What happened between a server and its clients.
@@ -29,7 +30,7 @@ pub enum ServerFact {
         /// The session.
         session: SessionId,
     },
-    /// The leader has seen that nothing keeps a znode any more.
+    /// The leader has seen that a container has lost its last child.
     Sweeps {
         /// The znode.
         path: Arc<str>,
@@ -93,6 +94,13 @@ pub enum ServerFact {
         /// The leader, which the follower still hears.
         leader: ServerId,
     },
+    /// The leader has seen that a znode's time to live has run out.
+    TimeToLiveOver {
+        /// The znode.
+        path: Arc<str>,
+        /// Its time to live.
+        ttl: Duration,
+    },
 }
 
 /// Why a server closes a client connection.
@@ -134,7 +142,9 @@ impl Explain for ServerFact {
                 format!("ends session {session} and deletes its ephemeral znodes")
             }
             Self::Deviated(deviation) => deviation.words(),
-            Self::Sweeps { path } => format!("proposes to delete {path}"),
+            Self::Sweeps { path } | Self::TimeToLiveOver { path, .. } => {
+                format!("proposes to delete {path}")
+            }
             Self::WatchesFired { event, told: 1 } => {
                 format!("tells a client with a watch: {event}")
             }
@@ -178,7 +188,11 @@ impl Explain for ServerFact {
             Self::Deviated(_) => return None,
             Self::Revalidated { .. } => "the session no longer exists".into(),
             Self::SessionExpired { .. } => "its expiry is committed".into(),
-            Self::Sweeps { .. } => "it has no children, and nothing else keeps it alive".into(),
+            Self::Sweeps { .. } => "it is a container, and its last child is gone".into(),
+            Self::TimeToLiveOver { ttl, .. } => format!(
+                "it has no children, and was not changed for its time to live of {} ms",
+                ttl.as_millis()
+            ),
             Self::WatchesFired { .. } => "the change has been applied here".into(),
             Self::ConfigurationForced { .. } => "the file overrides the members in its log".into(),
             Self::EventWithheld { .. } => "the client has no permission to read that znode".into(),
@@ -239,7 +253,7 @@ impl Explain for ServerFact {
                 text: "A client never sees the state go back, whichever server it talks to",
                 source: "ZooKeeper, Consistency Guarantees: Single System Image",
             },
-            Self::Sweeps { .. } => Rule {
+            Self::Sweeps { .. } | Self::TimeToLiveOver { .. } => Rule {
                 text: "An emptied container and a znode past its time to live are deleted by the leader, through the log",
                 source: "ZooKeeper, Programmer's Guide, Container Nodes and TTL Nodes",
             },
@@ -287,6 +301,7 @@ impl Explain for ServerFact {
             | Self::EventWithheld { .. }
             | Self::GlobalSessionRefused { .. }
             | Self::Sweeps { .. }
+            | Self::TimeToLiveOver { .. }
             | Self::WatchesFired { .. } => Weight::Step,
         }
     }
@@ -294,7 +309,9 @@ impl Explain for ServerFact {
     fn gist(&self) -> Gist {
         match self {
             Self::SessionSilent { .. } => FactKind::Expiry.gist(),
-            Self::Sweeps { path } => FactKind::Expiry.gist().key(Some(path)),
+            Self::Sweeps { path } | Self::TimeToLiveOver { path, .. } => {
+                FactKind::Expiry.gist().key(Some(path))
+            }
             Self::SessionExpired { .. } => FactKind::Effect
                 .gist()
                 .verbs("ends a session", "end a session"),

@@ -204,7 +204,9 @@ pub(crate) fn about(record: &Record) -> About {
         Fact::Zab(fact) => about.endpoints.extend(other_of(fact).map(Endpoint::from)),
         Fact::Server(fact) => {
             about.znode = match fact {
-                ServerFact::Sweeps { path } => Some(path.to_string()),
+                ServerFact::Sweeps { path } | ServerFact::TimeToLiveOver { path, .. } => {
+                    Some(path.to_string())
+                }
                 ServerFact::WatchesFired { event, .. } | ServerFact::EventWithheld { event } => {
                     Some(event.path.to_string())
                 }

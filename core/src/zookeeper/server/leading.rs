@@ -7,7 +7,8 @@ use crate::random::Bits;
 use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 use crate::zookeeper::{
-    Command, Ending, Identities, Password, Pending, Service, SessionId, SessionTracker, Update, Xid,
+    Command, Ending, Identities, Owner, Password, Pending, Service, SessionId, SessionTracker,
+    Update, Xid, Znode,
 };
 
 /// A leader's volatile duties.
@@ -230,8 +231,12 @@ impl Server {
         for path in due {
             let update = Update::Sweep { path: path.clone() };
             let command = own_command(self.protocol.id(), wall, SessionId::NONE, update);
+            let fact = match self.service().tree().get(&path).map(Znode::owner) {
+                Some(Owner::Ttl(ttl)) => ServerFact::TimeToLiveOver { path, ttl },
+                _ => ServerFact::Sweeps { path },
+            };
             if self.protocol.propose_own(now, command) {
-                out.push(Output::Fact(Fact::Server(ServerFact::Sweeps { path })));
+                out.push(Output::Fact(Fact::Server(fact)));
             }
         }
     }
