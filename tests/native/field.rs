@@ -3,10 +3,11 @@
 use quorumscope_core::script::parse_command;
 
 use crate::play::{assert_passes, failures, play};
+use crate::sample;
 
 #[test]
 fn a_handshake_that_waits_for_a_majority_keeps_its_session() {
-    for seed in 1..=5 {
+    for seed in sample::every(5, 1..=50) {
         assert_passes(&format!(
             "servers 3; seed {seed}; timeout S3; until S3 committed 1; client A open S1; client A create /e ephemeral; \
              until client A idle and caught up; wait 500ms; crash S2; crash S1; wait 1500ms; restart all; wait 1s; \

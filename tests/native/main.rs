@@ -40,6 +40,7 @@ mod reasons;
 mod released;
 mod repairs;
 mod scenarios;
+mod sessions;
 mod small_edges;
 mod strangers;
 mod three_locks;

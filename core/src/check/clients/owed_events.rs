@@ -248,3 +248,78 @@ fn overtaken(owed: &Owed, call: &Call, zxid: Zxid) -> Clash {
         ],
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::check::tests::fixture::{
+        NO_NODE, Tale, create, created, data, delete, get, is_set, names, set,
+    };
+    use crate::zookeeper::Reply;
+
+    /// An operation of a client over its connection of this number, with the answer and its zxid.
+    type Step = (char, u64, Request, u32, Reply);
+
+    fn is_accepted(steps: Vec<Step>) -> bool {
+        let mut tale = Tale::new();
+        let mut owed = OwedEvents::default();
+        steps
+            .into_iter()
+            .all(|(client, connection, request, zxid, reply)| {
+                let id = tale.ask(client, request);
+                tale.answer(id, zxid, reply);
+                let mut call = tale.call(id).clone();
+                call.connection = Some(ConnectionId::of_client(id.client, connection));
+                owed.follow(tale.monitor.history(), &call).is_ok()
+            })
+    }
+
+    #[test]
+    fn an_answer_that_has_a_watched_change_needs_the_event_first() {
+        let path: Arc<str> = "/a".into();
+        let of_data = (
+            Request::Get {
+                path: path.clone(),
+                watch: true,
+            },
+            data(None, 1, 0),
+        );
+        let of_children = (Request::Children { path, watch: true }, names(&["b"], 1));
+        for ((watch, answer), change, done) in [
+            (of_data.clone(), set("/a", "x"), is_set(5, 1)),
+            (of_data, delete("/a"), Ok(Response::Deleted)),
+            (of_children, delete("/a/b"), Ok(Response::Deleted)),
+        ] {
+            for (zxid, is_right) in [(4, true), (5, false)] {
+                let steps = vec![
+                    ('B', 1, watch.clone(), 3, answer.clone()),
+                    ('A', 1, change.clone(), 5, done.clone()),
+                    ('B', 2, get("/other"), zxid, NO_NODE),
+                ];
+                assert_eq!(is_accepted(steps), is_right, "{change} as of {zxid}");
+            }
+        }
+    }
+
+    #[test]
+    fn only_a_disconnected_client_may_miss_a_short_lived_znode() {
+        for (connection, is_right) in [(1, false), (2, true)] {
+            let steps = vec![
+                (
+                    'B',
+                    1,
+                    Request::Exists {
+                        path: "/a".into(),
+                        watch: true,
+                    },
+                    3,
+                    NO_NODE,
+                ),
+                ('A', 1, create("/a"), 4, created("/a", 4)),
+                ('A', 1, delete("/a"), 5, Ok(Response::Deleted)),
+                ('B', connection, get("/a"), 5, NO_NODE),
+            ];
+            assert_eq!(is_accepted(steps), is_right);
+        }
+    }
+}

@@ -86,3 +86,25 @@ fn compare(server: ServerId, service: &Service, active: &Members) -> Result<(), 
         ],
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::zookeeper::{Ensemble, Rules};
+
+    #[test]
+    fn a_znode_with_other_members_or_other_roles_is_found() {
+        let members = |voters: u16, all: u16| {
+            Members::new(
+                (1..=voters).map(ServerId::new),
+                (voters + 1..=all).map(ServerId::new),
+            )
+        };
+        let service = Service::of(Ensemble::founded(members(3, 4), false), Rules::default());
+        let accepts = |active| compare(ServerId::new(1), &service, &active).is_ok();
+        assert!(accepts(members(3, 4)));
+        for other in [members(3, 3), members(4, 4), members(3, 5), members(1, 1)] {
+            assert!(!accepts(other));
+        }
+    }
+}

@@ -266,3 +266,38 @@ impl Contact {
 fn local_time(world: &World, server: ServerId) -> Time {
     world.nodes()[server.position()].clock().local(world.now())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::server::Protocol;
+    use crate::sim::Settings;
+
+    #[test]
+    fn an_expiry_is_early_only_if_the_follower_could_report_the_last_ping() {
+        let client = ClientId::from_letter('A').unwrap();
+        for protocol in [Protocol::Raft, Protocol::Zab] {
+            for is_mute in [false, true] {
+                let mut world = World::new(Settings {
+                    protocol,
+                    ..Settings::default()
+                });
+                world.run_until(Time::from_millis(2_000));
+                let leader = world.nodes()[0].server().and_then(Server::leader).unwrap();
+                let follower = ServerId::new(leader.number() % world.servers() + 1);
+                world.start_client(client, Some(follower), None).unwrap();
+                world.run_until(Time::from_millis(2_150));
+                if is_mute {
+                    world.cut(follower.into(), leader.into(), false).unwrap();
+                }
+                let mut timeouts = SessionTimeouts::default();
+                while world.step_until(Time::from_millis(2_480)).is_some() {
+                    timeouts.follow(&world);
+                }
+                let session = world.client(client).unwrap().process().session().unwrap();
+                let verdict = timeouts.judge_expiry(&world, leader, session.session);
+                assert_eq!(verdict.is_ok(), is_mute, "{protocol:?}");
+            }
+        }
+    }
+}

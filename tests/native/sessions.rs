@@ -1,0 +1,86 @@
+//! The cases about sessions and watches hold for other seeds than their own.
+
+use std::fs;
+
+use crate::play::{assert_passes, play};
+use crate::sample;
+
+/// The cases that hold under both protocols. They begin as Raft's cases, with S1 as the leader or with any leader.
+const OF_BOTH: [&str; 7] = [
+    "raft/deletion-is-told-once",
+    "raft/event-lost-behind-addauth",
+    "raft/lock-below-a-read-only-znode",
+    "raft/mute-follower-sends-its-client-away",
+    "raft/session-lasts-after-its-connection-ends",
+    "raft/session-survives-while-the-majority-is-down",
+    "zab/deaf-client-loses-its-lock",
+];
+
+const OF_ONE: [&str; 5] = [
+    "raft/takeover-keeps-the-first-timeout",
+    "zab/read-only-client-closes-during-its-search",
+    "zab/read-only-client-is-admitted-after-a-truncation",
+    "zab/read-only-client-returns-to-the-leader",
+    "zab/read-waits-for-a-write-at-the-same-server",
+];
+
+/// The lines of a case, without its comments and its seed.
+fn lines_of(case: &str) -> Vec<String> {
+    let file = format!("{}/data/cases/{case}.scope", env!("CARGO_MANIFEST_DIR"));
+    let text = fs::read_to_string(file).unwrap();
+    let is_kept = |line: &&str| !line.starts_with('#') && !line.starts_with("seed ");
+    text.lines().filter(is_kept).map(str::to_owned).collect()
+}
+
+/// The same case under the other protocol. Zab elects S3, and has neither Raft's settings nor its `timeout`.
+fn under_other_protocol(mut lines: Vec<String>) -> Vec<String> {
+    if lines[0] == "protocol zab" {
+        return lines.split_off(1);
+    }
+    lines.retain(|line| !line.starts_with("set ") && line != "timeout S1");
+    for line in &mut lines {
+        if line.starts_with("until S1 leader") {
+            "until S3 leader and S1 serving and S2 serving".clone_into(line);
+        }
+    }
+    lines.insert(0, "protocol zab".to_owned());
+    lines
+}
+
+#[test]
+fn the_cases_about_sessions_and_watches_hold_for_other_seeds() {
+    let as_written = OF_BOTH.into_iter().chain(OF_ONE).map(lines_of);
+    let ported = OF_BOTH.map(lines_of).map(under_other_protocol);
+    for lines in as_written.chain(ported) {
+        for seed in sample::size(100..102, 100..150) {
+            assert_passes(&format!("seed {seed}; {}", lines.join("; ")));
+        }
+    }
+}
+
+#[test]
+fn the_story_says_why_a_timeout_differs_a_handshake_fails_and_a_znode_goes() {
+    for (lines, reason) in [
+        (
+            "client A open timeout 9s",
+            "a server grants at most 20 ticks",
+        ),
+        (
+            "client A open timeout 150ms",
+            "a server grants at least 2 ticks",
+        ),
+        (
+            "client A open S1; cut S1 -> A",
+            "the link S1 → A is cut, and a connection needs both directions",
+        ),
+        (
+            "client A create /t ttl 1s",
+            "it has no children, and was not changed for its time to live of 1000 ms",
+        ),
+    ] {
+        let (_, story) = play(&format!(
+            "servers 3; until leader; wait 100ms; {lines}; wait 4s"
+        ));
+        assert!(story.contains(reason), "{story}");
+    }
+}
