@@ -9,7 +9,7 @@ const { ASSIGNMENT } = Attempt;
 const NOUN = ASSIGNMENT ? "number" : "examination";
 const SEEDS = 32;
 // The same as `history::BEHAVIOUR` in the core.
-const BEHAVIOUR = 16;
+const BEHAVIOUR = 17;
 // The last behaviour whose stored attempts do not name it.
 const LAST_UNNAMED_BEHAVIOUR = 14;
 // The units of time that a script is written with, in milliseconds.

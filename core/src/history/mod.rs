@@ -10,6 +10,7 @@
 mod act;
 mod attempt;
 mod branch;
+mod corrections;
 mod cursor;
 pub mod figure;
 mod goal;

@@ -1,9 +1,7 @@
 //! Releases, and how the recording of one release is verified by another.
 
-use super::Player;
 use super::recording::BEHAVIOUR;
 use crate::digest::Digest;
-use crate::script::Command;
 use crate::sim::{Settings, World};
 use crate::view::digest_of;
 
@@ -11,7 +9,7 @@ use crate::view::digest_of;
 pub const RELEASE: &str = env!("CARGO_PKG_VERSION");
 
 /// The first release of each behaviour. Two releases shared the version 0.1.0, so their commits name them.
-const RELEASES: [(u32, &str); 9] = [
+const RELEASES: [(u32, &str); 10] = [
     (3, "709ade7"),
     (9, "ac2cf1b"),
     (10, "0.1.1"),
@@ -21,6 +19,7 @@ const RELEASES: [(u32, &str); 9] = [
     (14, "0.1.5"),
     (15, "0.1.6"),
     (16, "0.1.7"),
+    (17, "0.1.8"),
 ];
 
 /// The last behaviour whose recordings end with [`World::digest`]. Later recordings end with [`digest_of`].
@@ -77,39 +76,6 @@ pub fn release_of(behaviour: u32) -> String {
         Some(name) => format!("release {name}"),
         None if behaviour > BEHAVIOUR => format!("a later release (behaviour {behaviour})"),
         None => format!("an earlier release (behaviour {behaviour})"),
-    }
-}
-
-/// The last behaviour before the corrections of [`Player::correction_since`]. No setting brings back its runs.
-const LAST_UNCORRECTED: u32 = 15;
-
-#[doc(hidden)]
-impl Player {
-    /// A clause that names a correction which is newer than `behaviour`, and which may have changed this branch. A
-    /// question in Markdown and the choice in a hand-in have no digest, so nothing can tell whether it has.
-    pub fn correction_since(&self, behaviour: u32) -> Option<&'static str> {
-        let (header, world) = (self.header(), self.world());
-        let changes_raft = header.protocol.runs_raft()
-            && (header.variant().is_some() || !world.settings().rules.protect_the_log());
-        let has_faulty_links = world.settings().link.loss_ppm > 0
-            || self.commands().iter().any(|timed| {
-                matches!(
-                    timed.command,
-                    Command::Isolate { .. }
-                        | Command::Cut { .. }
-                        | Command::Partition { .. }
-                        | Command::Link { .. }
-                        | Command::Network { .. }
-                )
-            });
-        if behaviour > LAST_UNCORRECTED {
-            None
-        } else if changes_raft {
-            Some("followers now obey Figure 2 when another rule of Raft is changed")
-        } else {
-            (world.repeats_packets() && has_faulty_links)
-                .then_some("the close of a Zab connection now waits at a cut")
-        }
     }
 }
 

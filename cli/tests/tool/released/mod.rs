@@ -35,8 +35,9 @@ const ALL: [Release; 8] = [
 ];
 
 /// The scenarios that meet a fault which has been corrected since. `docs/reference/upgrade-steps.md` describes each fault.
-const CORRECTED: [&str; 4] = [
+const CORRECTED: [&str; 5] = [
     "scenarios/lock-fencing.scope",
+    "scenarios/lock-without-herd.scope",
     "scenarios/zab-epoch-race.scope",
     "scenarios/zab-minority-leader.scope",
     "scenarios/zab-truncated.scope",

@@ -26,7 +26,7 @@ fn last_view(script: &Path) -> Value {
 
 #[test]
 fn released_scenarios_run_as_they_did() {
-    V0_1_7.assert_changed_scenarios(111, &[], "0.1.7");
+    V0_1_7.assert_changed_scenarios(111, &["scenarios/lock-without-herd.scope"], "0.1.7");
 }
 
 #[test]

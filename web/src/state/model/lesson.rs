@@ -229,6 +229,11 @@ mod tests {
             ("behaviour 15\nprotocol zab", "", Some("waits at a cut")),
             (variant, recording.lines().last().unwrap(), None),
             ("behaviour 16\nset variant last-term-only", "", None),
+            (
+                "behaviour 16\nprotocol zab\nset reconfig on",
+                "",
+                Some("active configuration"),
+            ),
             ("behaviour 14\nprotocol zab", "", None),
             ("behaviour 15", "", None),
         ] {
