@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use super::{V0_1_7, json, scratch};
 use crate::course::folder;
+#[cfg(unix)]
 use crate::laboratory::Opened;
 
 fn files(extension: &str, folders: &[&str]) -> Vec<String> {
@@ -129,6 +130,7 @@ fn every_scenario_is_still_listed() {
 }
 
 #[test]
+#[cfg(unix)]
 fn the_laboratory_gets_saved_runs_and_addresses_unchanged() {
     let folder = folder("69e80d55-laboratory", &[]);
     for run in V0_1_7.files("runs", ".scope") {
