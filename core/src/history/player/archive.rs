@@ -73,12 +73,12 @@ impl Archive {
     /// Whether this archive has every branch of an earlier one, with all its commands.
     #[doc(hidden)]
     pub fn extends(&self, earlier: &Self) -> bool {
+        // Another release writes another header, and the last line only says how far time has come.
+        let is_command = |line: &&str| line.starts_with("at ");
         let continues = |(own, old): (&ArchivedBranch, &ArchivedBranch)| {
-            // The last line of a recording only says how far time has come.
-            let commands = old.script.trim_end().rsplit_once('\n');
-            let commands = commands.map_or("", |(commands, _)| commands);
-            let rest = own.script.strip_prefix(commands);
-            rest.is_some_and(|rest| rest.starts_with('\n'))
+            let mut commands = own.script.lines().filter(is_command);
+            let mut old_commands = old.script.lines().filter(is_command);
+            old_commands.all(|old| commands.next() == Some(old))
         };
         self.source == earlier.source
             && self.branches.len() >= earlier.branches.len()

@@ -113,8 +113,18 @@ impl Library {
 
     /// From now on, a stored run is stored again. `text` is how it was found, and `slot` is where, unless that is to be a new one.
     pub(crate) fn continue_run(&mut self, slot: Option<String>, text: &str, mut record: Record) {
-        let (slot, id) = (slot.unwrap_or_else(new_name), record.head.id.clone());
+        let slot = slot.unwrap_or_else(new_name);
         self.has_acted = record.has_acted();
+        // The browser may have refused this tab's latest acts. They get a name of their own, because the listed run may have
+        // the acts of another tab.
+        let id = record.head.id.clone().filter(|id| {
+            let listed = self
+                .shared
+                .get(id)
+                .map(|text| record::read::<Record>(&text));
+            !matches!(listed, Some(Ok(listed))
+                if listed.head.saved < record.head.saved && !listed.run.has_same_acts(&record.run))
+        });
         // The next change is stored again, and tells the reader of a refusal.
         let _ = put(&mut self.tab, &slot, text, self.has_acted);
         (record.head.saved, record.head.acted) = (0, Some(self.has_acted));
@@ -144,13 +154,10 @@ impl Library {
                 .as_ref()
                 .is_none_or(|last| !last.run.has_same_acts(&later.run))
         };
-        let listed_record = listed.as_ref().map(|text| record::read::<Record>(text));
-        // After a refusal and a reload, the list lacks this tab's latest acts.
-        let is_behind = matches!(&listed_record, Some(Ok(old))
-            if record.run.extends(&old.run) && !old.run.extends(&record.run) && has_new_acts(old));
         // If another tab has acted in this run, this tab's next act needs a name of its own.
-        let is_taken = !is_behind
-            && listed_record.is_some_and(|old| old.as_ref().ok().is_none_or(has_new_acts));
+        let is_taken = listed
+            .as_ref()
+            .is_some_and(|text| record::read(text).ok().as_ref().is_none_or(has_new_acts));
         let acts = record.run.is_edited() && has_new_acts(&record);
         self.has_acted |= acts || has_typed_logs;
         let is_listed = self.has_acted || is_left;
@@ -164,8 +171,7 @@ impl Library {
         record.head.id.clone_from(&self.stamp.id);
         record.head.acted = Some(self.has_acted);
         let id = (self.stamp.id.clone()).filter(|_| is_new || is_listed && !is_taken);
-        let is_up_to_date = id.is_none() || listed.is_some() && !is_behind;
-        if self.last.as_ref() == Some(&record) && is_up_to_date {
+        if self.last.as_ref() == Some(&record) && (id.is_none() || listed.is_some()) {
             return;
         }
         self.last = Some(record.clone());

@@ -116,13 +116,13 @@ impl Model {
 
     /// Whether a stored run comes from this run's text. A file that is saved again keeps its source, so its commands decide.
     fn is_source_of(&self, stored: &Record) -> bool {
-        match self.saved_run() {
-            Some(Ok(saved)) => {
-                stored.run.extends(&saved.run)
-                    && (stored.has_acted() || saved.run.extends(&stored.run))
-            }
-            _ => stored.run.source() == self.source,
-        }
+        let is_of_file = |saved: Record| {
+            stored.run.extends(&saved.run) && (stored.has_acted() || saved.run.extends(&stored.run))
+        };
+        stored.run.source() == self.source
+            || self
+                .saved_run()
+                .is_some_and(|saved| saved.is_ok_and(is_of_file))
     }
 
     pub(crate) fn open_recent(&mut self, id: &str) {

@@ -252,23 +252,70 @@ fn a_full_storage_keeps_its_runs_offers_all_as_files_and_takes_a_refused_run_onc
 }
 
 #[test]
-fn acts_that_a_full_storage_has_refused_are_stored_after_a_reload_or_refused_again() {
-    let mut local = Storage::default();
-    let mut tab = Tab::open(&local);
-    tab.act(0);
-    local.quota = Some(own_runs(&local)[0].1.len() + 10);
-    tab.window.local = local.clone();
-    tab.reload();
-    tab.act(1);
-    tab.reload();
-    tab.model.store();
-    assert!(tab.library().refusal.is_some());
+fn changes_that_a_full_storage_has_refused_are_stored_after_a_reload_or_refused_again() {
+    let changes: [fn(&mut Tab); 2] = [
+        |tab| tab.act(1),
+        |tab| tab.model.rename("a branch for /mine-1-"),
+    ];
+    for change in changes {
+        let mut local = Storage::default();
+        let mut tab = Tab::open(&local);
+        tab.act(0);
+        local.quota = Some(own_runs(&local)[0].1.len() + 10);
+        tab.window.local = local.clone();
+        tab.reload();
+        change(&mut tab);
+        tab.reload();
+        tab.model.store();
+        assert!(tab.library().refusal.is_some());
 
-    tab.window.local.quota = None;
-    tab.reload();
-    tab.model.store();
-    let stored = own_runs(&local);
-    assert!(matches!(&stored[..], [(_, text)] if text.contains("/mine-1-")));
+        tab.window.local.quota = None;
+        tab.reload();
+        tab.model.store();
+        assert!(
+            own_runs(&local)
+                .iter()
+                .any(|(_, text)| text.contains("/mine-1-"))
+        );
+    }
+}
+
+#[test]
+fn an_act_in_one_tab_keeps_the_name_that_another_tab_has_given_the_branch() {
+    let local = Storage::default();
+    let mut first = Tab::open(&local);
+    first.act(0);
+    let mut second = Tab::open(&local);
+    let id = second.model.recent_runs().remove(0).id;
+    second.model.open_recent(&id);
+    first.model.rename("renamed");
+    first.model.store();
+    second.act(1);
+    assert!(
+        own_runs(&local)
+            .iter()
+            .any(|(_, text)| text.contains("renamed"))
+    );
+}
+
+#[test]
+fn a_reload_keeps_an_act_in_the_addressed_file_of_an_earlier_release_or_in_its_script_alone() {
+    let file = quorumscope_tests::released::read("b02b59e7/runs/01-request-undone.scope");
+    for start in ["", "420ms"] {
+        let window = Window::default();
+        let load = || {
+            let mut tab = Tab::load(window.clone());
+            (tab.model, _) = launch(&file, "", "laboratory", start, &[]);
+            tab.model.keep_runs(true);
+            tab
+        };
+        let mut tab = load();
+        tab.model.open_source(true);
+        tab.act(0);
+        let mut reloaded = load();
+        assert!(reloaded.model.resume(tab.library().stamp.clone(), true));
+        assert!(reloaded.model.script().contains("/mine-0-"));
+    }
 }
 
 #[test]
