@@ -6,6 +6,7 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use super::{V0_1_7, json, scratch};
+#[cfg(unix)]
 use crate::course::folder;
 #[cfg(unix)]
 use crate::laboratory::Opened;
