@@ -346,7 +346,7 @@ impl<P: Payload> Replica<P> {
                 ..
             }
         );
-        if theirs > self.hard.term && unasked && self.stays_loyal(turn.now) {
+        if unasked && self.could_elect_rival(theirs) && self.stays_loyal(turn.now) {
             self.ignore_candidate(from, turn);
             return false;
         }

@@ -11,6 +11,7 @@ use crate::ids::ServerId;
 use crate::raft::fact::RaftFact;
 use crate::raft::io::{Turn, tell};
 use crate::raft::log::Payload;
+use crate::raft::log::position::Term;
 use crate::raft::reasons::StepDownReason;
 use crate::raft::role::{Role, Standing};
 use crate::raft::settings::{PreVote, Settings};
@@ -44,6 +45,15 @@ impl<P: Payload> Replica<P> {
     pub(in crate::raft) fn stays_loyal(&mut self, now: Time) -> bool {
         let (is_loyal, leader) = (self.is_loyal(now), self.leader());
         self.notes.exception(is_loyal, || Check::Loyal { leader })
+    }
+
+    /// Whether a candidate of this term would replace the leader that this server has last heard.
+    ///
+    /// A late reply can bring a voter into the candidate's term, while the lease of its former leader still rests on
+    /// that voter. So under leases, loyalty also covers a present term that has neither a vote nor a leader yet.
+    pub(in crate::raft) fn could_elect_rival(&self, term: Term) -> bool {
+        let is_open = self.hard.voted_for.is_none() && self.leader().is_none();
+        term > self.hard.term || term == self.hard.term && is_open && self.settings.lease_reads
     }
 
     /// Whether it leads itself, or heard from its leader less than the least election timeout ago.

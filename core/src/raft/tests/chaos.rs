@@ -1,7 +1,7 @@
 //! Random runs: messages in any order, lost and doubled; disks that lag; crashes that lose what
 //! was not written. The tests that use these runs are in `under_chaos`.
 
-use super::testing::{Bench, s};
+use super::testing::{Bench, Letter, s};
 use crate::raft::*;
 use crate::random::{Random, Stream};
 
@@ -16,6 +16,8 @@ pub(in crate::raft) struct Features {
     pub(in crate::raft) cuts: bool,
     /// Time passes; and clocks drift, as far as the settings allow for.
     pub(in crate::raft) time: bool,
+    /// Time jumps, single links are cut, and some messages are held until their receiver has left the leader's term.
+    pub(in crate::raft) stragglers: bool,
     /// Transfers, forgotten leaders, priorities.
     pub(in crate::raft) operators: bool,
     pub(in crate::raft) pre_vote: bool,
@@ -34,6 +36,7 @@ impl Features {
         reads: false,
         cuts: false,
         time: false,
+        stragglers: false,
         operators: false,
         pre_vote: false,
         check_quorum: false,
@@ -136,6 +139,7 @@ fn go_on(
     going: impl Fn(&Bench) -> bool,
 ) -> Bench {
     let servers = bench.members().len() as u16;
+    let mut held = Vec::new();
     for step in 0..steps {
         if !going(&bench) {
             break;
@@ -156,6 +160,8 @@ fn go_on(
             }
             830..850 if bench.timer(id, Timer::Election).is_some() => bench.time_out(id),
             850..910 if bench.timer(id, Timer::Heartbeat).is_some() => bench.beat(id),
+            // A server that is cut off can win only while the log stands still.
+            911..960 if features.stragglers => {}
             910..960 if bench.is_up(id) => {
                 let _ = bench.propose(id, step as u64);
             }
@@ -174,6 +180,9 @@ fn go_on(
         }
         if features.time {
             bench.now += Duration::from_micros(Bits(random.draw()).below(400));
+        }
+        if features.stragglers {
+            straggle(&mut bench, &mut held, id, &mut random);
         }
         if features.cuts {
             match Bits(random.draw()).below(200) {
@@ -203,6 +212,40 @@ fn go_on(
         }
     }
     bench
+}
+
+/// Holds a request, cuts a link of `id`, lets time jump, or releases a request to a server whose term is above every
+/// leader's. Time jumps seldom and far, so that a whole election fits into one lease.
+fn straggle(bench: &mut Bench, held: &mut Vec<Letter>, id: ServerId, random: &mut Random) {
+    let which = Bits(random.draw());
+    match Bits(random.draw()).below(100) {
+        0..5 => {
+            let mut letters = bench.mail.iter();
+            let position = letters.position(|letter| !letter.message.is_reply());
+            held.extend(position.and_then(|position| bench.mail.remove(position)));
+        }
+        5..25 => {
+            let led = bench.leaders.keys().next_back().copied();
+            let is_ahead = led.is_some() && bench.is_up(id) && Some(bench.at(id).term()) > led;
+            let is_stale = |letter: &mut Letter| letter.to == id && is_ahead;
+            let stale: Vec<_> = held.extract_if(.., is_stale).take(1).collect();
+            bench.mail.extend(stale);
+        }
+        25 => {
+            let other = s(1 + which.below(bench.members().len() as u64) as u16);
+            bench.cut.extend([(id, other), (other, id)]);
+        }
+        26..29 => {
+            bench.now += Duration::from_micros(which.below(100_000));
+            for server in bench.members().to_vec() {
+                if bench.timer(server, Timer::Heartbeat).is_some() {
+                    bench.beat(server);
+                }
+            }
+            bench.settle();
+        }
+        _ => {}
+    }
 }
 
 /// Asks a server, perhaps a leader, for another configuration: a voter or a learner more or less,

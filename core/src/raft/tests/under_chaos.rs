@@ -223,15 +223,27 @@ fn no_lease_outlives_the_loyalty_it_rests_on_however_clocks_drift_within_the_bou
 }
 
 /// With every rule on, whatever is in play.
+/// Whether a server holds a lease although a later term has a leader. A read at that instant could be stale.
+fn has_rival_under_lease(bench: &Bench) -> bool {
+    let latest = bench.leaders.keys().next_back();
+    let mut running = bench.members().iter().filter(|id| bench.is_up(**id));
+    running.any(|id| {
+        let replica = bench.at(*id);
+        Some(&replica.term()) < latest && replica.lease_end() > Some(bench.local(*id))
+    })
+}
+
 #[test]
 fn no_read_is_stale_in_any_combination_of_pre_vote_check_quorum_lease_and_operators() {
     let (runs, mut served) = (sample::size(96, 1_000), 0);
-    for seed in 0..runs {
+    // In seed 573, a late refusal brings a voter into the candidate's term.
+    for seed in (0..runs).chain([573]) {
         let bit = |place: u64| seed >> place & 1 == 1;
         let features = Features {
             reads: true,
             cuts: true,
             time: true,
+            stragglers: true,
             operators: bit(0),
             pre_vote: bit(1),
             check_quorum: bit(2) || bit(3),
@@ -239,8 +251,9 @@ fn no_read_is_stale_in_any_combination_of_pre_vote_check_quorum_lease_and_operat
             ..Features::NONE
         };
         let servers = 3 + (seed % 3) as u16;
-        let bench = wander_with(features, seed, servers, Rules::default(), 1_500);
-        assert_eq!(bench.violation, None, "seed {seed}");
+        let is_safe = |bench: &Bench| bench.violation.is_none() && !has_rival_under_lease(bench);
+        let bench = wander_while(features, seed, servers, Rules::default(), 4_000, is_safe);
+        assert!(is_safe(&bench), "seed {seed}: {:?}", bench.violation);
         served += bench.served_reads.len();
     }
     assert!(served as u64 > runs, "only {served} reads were served");
