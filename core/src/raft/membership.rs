@@ -122,8 +122,10 @@ impl<P: Payload> Replica<P> {
         {
             self.append_configuration(self.configuration.clone(), None, turn.now, turn.out);
         }
-        self.promote_newcomers(turn);
-        self.leave_joint_by_itself(turn.now, turn.out);
+        if self.transfer_target().is_none() {
+            self.promote_newcomers(turn);
+            self.leave_joint_by_itself(turn.now, turn.out);
+        }
         self.step_down_when_removed(turn.out);
     }
 

@@ -122,7 +122,8 @@ impl Reconfiguration {
 }
 
 impl<P: Payload> Replica<P> {
-    /// Whether this server, as leader, can begin such a change now.
+    /// Whether this server, as leader, can begin such a change now. It also drops a change for as long as
+    /// [`Self::transfer_target`] names a server.
     pub fn check_reconfiguration(&self, change: &Reconfiguration) -> Result<(), ReconfigureError> {
         let Reconfiguration {
             voters,
