@@ -399,6 +399,12 @@ impl<P: Payload> Replica<P> {
         if !self.compare_terms(from, &message, turn) {
             return;
         }
+        if matches!(
+            message,
+            Message::AppendEntriesReply { .. } | Message::InstallSnapshotReply { .. }
+        ) {
+            self.note_answer(from, turn.now);
+        }
         match message {
             Message::RequestVote {
                 term,

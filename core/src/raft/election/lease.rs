@@ -101,8 +101,15 @@ impl<P: Payload> Replica<P> {
         let Standing::Leader { rounds, .. } = &self.standing else {
             return false;
         };
-        let silence = turn.now.since(rounds.confirmed_at());
-        if !self.settings.check_quorum || silence < least || self.decides_alone() {
+        if !self.settings.check_quorum {
+            return false;
+        }
+        // A new voter has not answered yet, so the last round that the former voters confirmed counts, too.
+        let heard = self
+            .majority_answered_at(turn.now)
+            .max(rounds.confirmed_at());
+        let silence = turn.now.since(heard);
+        if silence < least || self.decides_alone() {
             return false;
         }
         self.notes.step(|| Check::LostQuorum);
@@ -113,6 +120,29 @@ impl<P: Payload> Replica<P> {
         tell(turn.out, fact);
         self.become_follower(None, turn.out);
         true
+    }
+
+    /// As leader: a follower answers. Every answer shows that the follower is there, like `RecentActive` in etcd/raft.
+    /// Only a lease needs to know which round the answer belongs to.
+    pub(in crate::raft) fn note_answer(&mut self, follower: ServerId, now: Time) {
+        if let Some(progress) = self
+            .position_of(follower)
+            .and_then(|position| self.follower(position))
+        {
+            progress.answered_at.0 = Some(now);
+        }
+    }
+
+    /// The latest time since which every server of some majority has answered.
+    fn majority_answered_at(&self, now: Time) -> Time {
+        let answered_at = |voter| {
+            if voter == self.id {
+                return Some(now);
+            }
+            self.progress(voter)?.answered_at.0
+        };
+        let reached = self.configuration.reached(self.rules.quorum(), answered_at);
+        reached.flatten().unwrap_or(Time::ZERO)
     }
 
     fn decides_alone(&self) -> bool {

@@ -8,6 +8,7 @@ use serde::Serialize;
 use super::pacer::{HEADER_BYTES, Pacer};
 use crate::digest::Unhashed;
 use crate::raft::log::position::Index;
+use crate::time::Time;
 
 /// A leader's knowledge of one follower: `nextIndex` and `matchIndex` of Figure 2, and the
 /// messages in flight.
@@ -27,6 +28,8 @@ pub struct Progress {
     acknowledged: u64,
     /// The leader's round when `match_index` last rose. A heartbeat of that round or an earlier one knows nothing of it.
     pub(super) matched_in_round: Unhashed<u64>,
+    /// When the follower last answered anything in this term.
+    pub(in crate::raft) answered_at: Unhashed<Option<Time>>,
     pub(in crate::raft) pacer: Pacer,
 }
 
@@ -154,6 +157,7 @@ impl Progress {
             told_commit: Index::ZERO,
             acknowledged: 0,
             matched_in_round: Unhashed(0),
+            answered_at: Unhashed(None),
             pacer: Pacer::new(),
         }
     }
