@@ -9,9 +9,10 @@ use crate::ids::ServerId;
 use crate::raft::Replica;
 use crate::raft::log::Payload;
 use crate::raft::log::position::Index;
-use crate::raft::replication::progress::ProgressState;
+use crate::raft::replication::progress::{Progress, ProgressState};
 use crate::raft::role::{Role, Standing};
 use crate::raft::settings::Membership;
+use crate::time::Time;
 
 /// What a cluster is to become.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -171,21 +172,24 @@ impl<P: Payload> Replica<P> {
     /// As leader: this server, and those who follow its log at the time: entries go to them ahead
     /// of their answers, and these came within an election timeout.
     pub fn in_step(&self) -> impl Iterator<Item = ServerId> + '_ {
-        let beats = self.settings.election_timeout.0.as_micros()
-            / self.settings.heartbeat.as_micros().max(1);
-        let (progress, round) = match &self.standing {
+        let (progress, now) = match &self.standing {
             Standing::Leader {
                 progress, rounds, ..
-            } => (&progress[..], rounds.last()),
-            _ => (&[][..], 0),
+            } => (&progress[..], rounds.last_began()),
+            _ => (&[][..], Time::ZERO),
         };
         let is_leader = self.role() == Role::Leader;
         let follow = progress.iter().filter(move |(_, follower)| {
-            let answers = follower.acknowledged() + beats >= round;
-            answers && follower.state() == ProgressState::Replicate
+            self.has_answered_lately(follower, now) && follower.state() == ProgressState::Replicate
         });
         let follow = follow.map(|(id, _)| *id);
         follow.chain(is_leader.then_some(self.id))
+    }
+
+    /// Whether a follower has answered within the least election timeout before `now`.
+    pub(super) fn has_answered_lately(&self, follower: &Progress, now: Time) -> bool {
+        let (least, _) = self.settings.election_timeout;
+        (follower.answered_at.0).is_some_and(|answered| now.since(answered) <= least)
     }
 
     /// Whether this server, as leader, can end a joint configuration now.

@@ -8,6 +8,7 @@
 
 use std::collections::VecDeque;
 
+use crate::digest::Unhashed;
 use crate::time::Time;
 
 /// A leader's rounds, numbered from 1 in each term of office.
@@ -17,6 +18,7 @@ use crate::time::Time;
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(in crate::raft) struct Rounds {
     last: u64,
+    last_began: Unhashed<Time>,
     confirmed: u64,
     unconfirmed: VecDeque<(u64, Time)>,
     confirmed_began: Option<Time>,
@@ -29,6 +31,7 @@ impl Rounds {
     pub(in crate::raft) const fn new(now: Time, timed: bool) -> Self {
         Self {
             last: 0,
+            last_began: Unhashed(now),
             confirmed: 0,
             unconfirmed: VecDeque::new(),
             confirmed_began: None,
@@ -40,6 +43,11 @@ impl Rounds {
     /// The round that is on: that of every message sent now.
     pub(in crate::raft) const fn last(&self) -> u64 {
         self.last
+    }
+
+    /// When the round that is on began, which is at most a heartbeat interval ago.
+    pub(in crate::raft) const fn last_began(&self) -> Time {
+        self.last_began.0
     }
 
     /// The latest round that a majority has answered to.
@@ -61,6 +69,7 @@ impl Rounds {
     /// Another round begins.
     pub(in crate::raft) fn begin(&mut self, now: Time) {
         self.last += 1;
+        self.last_began.0 = now;
         if self.timed {
             self.unconfirmed.push_back((self.last, now));
         }
