@@ -33,9 +33,11 @@ use crate::sorting::SharedSort;
 use crate::time::Time;
 
 /// How many rounds newcomers get to catch up, each to store what the leader had when it began
-/// (dissertation §4.2.1: "a fixed number of rounds (such as 10)"); and how many election timeouts
-/// a round may last, before a server that never answers holds up every other change.
+/// (dissertation §4.2.1: "a fixed number of rounds (such as 10)").
 const ROUNDS: u32 = 10;
+
+/// For how many election timeouts a newcomer may make no progress, and so hold up every other change.
+const PATIENCE: u64 = 10;
 
 /// A change that waits for its newcomers; there only while the server leads.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -48,6 +50,9 @@ pub(super) struct Staged {
     began: Time,
     /// What the leader had then.
     through: Index,
+    /// The round of heartbeats that the newcomers must answer, because an older answer may come from a server that has
+    /// since crashed. It is 0 if none of them was a member before.
+    roll_call: HashedIfSet<u64>,
     /// See [`Replica::set_fallback`].
     fallback: HashedIfSet<Option<Configuration>>,
 }
@@ -59,9 +64,18 @@ impl<P: Payload> Replica<P> {
             return tell(turn.out, MembershipFact::Refused { error }.into());
         }
         let target = change.target();
-        let newcomers = self.newcomers(&target);
+        let newcomers = self.newcomers(&target, turn.now);
         if newcomers.is_empty() {
             return self.begin_change(target, change.transition, turn.now, turn.out);
+        }
+        let mut roll_call = 0;
+        if newcomers
+            .iter()
+            .any(|server| self.progress(*server).is_some())
+        {
+            self.begin_round(turn.now);
+            self.send_round(turn.out);
+            roll_call = self.round();
         }
         let current = &self.configuration;
         let learners = current.learners().iter().chain(&newcomers).copied();
@@ -82,6 +96,7 @@ impl<P: Payload> Replica<P> {
             round: 1,
             began: turn.now,
             through: self.log.last_index(),
+            roll_call: HashedIfSet(roll_call),
             fallback: HashedIfSet::default(),
         });
         if with_newcomers != *current {
@@ -129,21 +144,50 @@ impl<P: Payload> Replica<P> {
         self.step_down_when_removed(turn.out);
     }
 
-    /// The future voters that lack committed entries. Adding them now might keep the cluster from
-    /// committing for a while (dissertation §4.2.1). A non-voting leader that is to become a voter
-    /// never counts as behind.
-    fn newcomers(&self, target: &Configuration) -> Vec<ServerId> {
-        let is_behind = |server: &ServerId| {
-            let stores = self.progress(*server).map(Progress::match_index);
-            let is_new = !self.configuration.is_voter(*server) && *server != self.id;
-            is_new && stores < Some(self.commit_index)
-        };
-        let voters = target.voters().iter().copied();
-        if self.settings.catch_up_first {
-            voters.filter(is_behind).collect()
-        } else {
-            Vec::new()
+    /// The future voters that must first show that they run and have the log. Otherwise they might keep the cluster
+    /// from committing (dissertation §4.2.1). A non-voting leader that is to become a voter has nothing to show.
+    ///
+    /// A learner has shown it if it has the committed log and has just answered. It may have crashed since, so that
+    /// suffices only while the present voters can commit without it.
+    fn newcomers(&self, target: &Configuration, now: Time) -> Vec<ServerId> {
+        if !self.settings.catch_up_first {
+            return Vec::new();
         }
+        let has_just_answered = |server| {
+            let answered = self
+                .progress(server)
+                .and_then(|progress| progress.answered_at.0);
+            answered.is_some_and(|answered| now.since(answered) <= self.settings.heartbeat)
+        };
+        let can_do_without = target.is_majority(|voter| {
+            voter == self.id || self.configuration.is_voter(voter) && has_just_answered(voter)
+        });
+        let is_ready = |server| {
+            let stores = self.progress(server).map(Progress::match_index);
+            can_do_without && has_just_answered(server) && stores >= Some(self.commit_index)
+        };
+        let is_new = |server| !self.configuration.is_voter(server) && server != self.id;
+        let voters = target.voters().iter().copied();
+        voters
+            .filter(|server| is_new(*server) && !is_ready(*server))
+            .collect()
+    }
+
+    /// Since when a newcomer has kept the leader waiting without progress. `None` if it has finished the round.
+    fn idle_since(&self, staged: &Staged, newcomer: ServerId, now: Time) -> Option<Time> {
+        let Some(progress) = self.progress(newcomer) else {
+            return Some(staged.began);
+        };
+        let last_sign = if progress.match_index() < staged.through {
+            progress.advanced_at.0
+        } else if progress.acknowledged() < staged.roll_call.0
+            || !self.has_answered_lately(progress, now)
+        {
+            progress.answered_at.0
+        } else {
+            return None;
+        };
+        Some(last_sign.map_or(staged.began, |sign| sign.max(staged.began)))
     }
 
     /// "The replication of entries to the new server is split into rounds … The algorithm waits a
@@ -153,14 +197,15 @@ impl<P: Payload> Replica<P> {
         let Some(staged) = &self.staged else {
             return;
         };
-        let stores = |server: &ServerId| self.progress(*server).map(Progress::match_index);
-        let caught_up = staged
-            .newcomers
-            .iter()
-            .all(|server| stores(server) >= Some(staged.through));
+        let newcomers = staged.newcomers.iter();
+        let idle_since = newcomers
+            .filter_map(|server| self.idle_since(staged, *server, turn.now))
+            .min();
+        let caught_up = idle_since.is_none();
         let took = turn.now.since(staged.began);
         let election_timeout = self.settings.election_timeout.0;
-        let given_up = !caught_up && took > election_timeout.fraction(ROUNDS.into(), 1);
+        let given_up =
+            idle_since.is_some_and(|since| turn.now.since(since) > election_timeout * PATIENCE);
         if !given_up && (!caught_up || self.may_append_configuration().is_err()) {
             return;
         }

@@ -13,7 +13,7 @@ mod round_trip;
 
 use std::sync::Arc;
 
-use self::progress::{Ack, Nack, Progress};
+use self::progress::{Ack, Nack, Progress, ProgressState};
 use super::fact::RaftFact;
 use super::io::{Output, Timer, Turn, tell};
 use super::log::position::{Index, LogPosition};
@@ -287,6 +287,7 @@ impl<P: Payload> Replica<P> {
         let ack = progress.accepted(through, base);
         if ack == Ack::News {
             progress.matched_in_round.0 = round;
+            progress.advanced_at.0 = Some(now);
             if progress.inflight() == 0 {
                 progress.pacer.on_flight_acked(now, &settings);
             }
@@ -351,8 +352,12 @@ impl<P: Payload> Replica<P> {
         let had = progress.match_index();
         // A rejection can be overtaken by the confirmation of the very entries that it misses.
         let is_later = probe_round > Some(progress.matched_in_round.0);
+        let probed = (progress.state() == ProgressState::Probe).then(|| progress.next_index());
         let nack = progress.rejected(prev_index, agree, is_later);
         let next = progress.next_index();
+        if Some(next) < probed {
+            progress.advanced_at.0 = Some(now);
+        }
         self.notes
             .check(!matches!(nack, Nack::Stale), || Check::BackUp {
                 follower,

@@ -196,7 +196,7 @@ impl Explain for MembershipFact {
             }
             Self::FellBack { from, .. } => format!("entry {from} was deleted from its log"),
             Self::WaitsForNewcomers { round: 1, .. } => {
-                "new voters without the log could delay every commit".into()
+                "a new voter that is down or lacks the log could delay every commit".into()
             }
             Self::WaitsForNewcomers { round, .. } => {
                 format!("the previous round took longer than an election timeout; this is round {round}")

@@ -30,6 +30,8 @@ pub struct Progress {
     pub(super) matched_in_round: Unhashed<u64>,
     /// When the follower last answered anything in this term.
     pub(in crate::raft) answered_at: Unhashed<Option<Time>>,
+    /// When an answer last brought the follower closer to the leader's log: by an entry, a chunk or a step back.
+    pub(in crate::raft) advanced_at: Unhashed<Option<Time>>,
     pub(in crate::raft) pacer: Pacer,
 }
 
@@ -158,6 +160,7 @@ impl Progress {
             acknowledged: 0,
             matched_in_round: Unhashed(0),
             answered_at: Unhashed(None),
+            advanced_at: Unhashed(None),
             pacer: Pacer::new(),
         }
     }

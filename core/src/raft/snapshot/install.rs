@@ -193,6 +193,9 @@ impl<P: Payload> Replica<P> {
                     progress.pacer.on_flight_acked(now, &settings);
                 }
                 let before = progress.transfer().map_or(0, |transfer| transfer.stored);
+                if progress.transfer().is_some() && before < bytes {
+                    progress.advanced_at.0 = Some(now);
+                }
                 let is_mid_flight =
                     progress.pacer.limits().is_some() && before < bytes && bytes < sent;
                 let is_due = progress.chunk_answered(last, offset, bytes) && !is_mid_flight;
