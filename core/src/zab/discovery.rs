@@ -113,8 +113,8 @@ impl<T: Payload> Replica<T> {
             return;
         }
         leading.stage = LeaderStage::SavingEpoch;
-        // While it writes, it waits for nobody.
-        turn.cancel_timers(&[Timer::Quorum]);
+        // The write gets a limit of its own, so that a slow disk does not use up the time of the learners.
+        turn.set_timer(Timer::Quorum, self.settings.init_time());
         let epoch = leading.epoch;
         leading.last_proposed = epoch.start();
         leading.last_committed = epoch.start();
@@ -237,7 +237,7 @@ impl<T: Payload> Replica<T> {
         };
         if self.notes.check(is_quorum, check) {
             leading.stage = LeaderStage::SavingCurrent;
-            turn.cancel_timers(&[Timer::Quorum]);
+            turn.set_timer(Timer::Quorum, self.settings.init_time());
             let epoch = leading.epoch;
             self.disk.write(Write::CurrentEpoch(epoch), turn.out);
             self.disk.when_durable(Then::Synchronise);

@@ -12,6 +12,7 @@ use super::log::Payload;
 use super::message::{Channel, Message, Notification};
 use super::role::{Looking, Standing};
 use super::{Check, Replica};
+use crate::digest::HashedIfSet;
 use crate::ids::ServerId;
 use crate::sorted::SortedMap;
 
@@ -27,6 +28,9 @@ pub(super) struct Election {
     /// The last notification for each server; it is sent again on a new connection, for the old
     /// one may have lost it (`QuorumCnxManager.lastMessageSent`).
     pub(super) latest: BTreeMap<ServerId, Notification>,
+    /// The server has won an election, but could not store its epoch. It would win every further election in vain, so
+    /// it does not propose itself until its disk confirms a write.
+    pub(super) awaits_disk: HashedIfSet<bool>,
 }
 
 impl<T: Payload> Replica<T> {
@@ -55,12 +59,28 @@ impl<T: Payload> Replica<T> {
     /// A voter proposes itself. A non-voter proposes no candidate, so any vote beats its own
     /// (`getInitId`, `getInitLastLoggedZxid`, `getPeerEpoch`).
     pub(super) fn initial_vote(&self) -> Option<Vote> {
-        let votes = self.membership.active.is_voter(self.id);
+        let votes = self.membership.active.is_voter(self.id) && !self.awaits_disk();
         votes.then(|| Vote {
             epoch: self.current_epoch(),
             zxid: self.database.last(),
             leader: self.id,
         })
+    }
+
+    /// Whether the server proposes no candidate, because its disk has failed it as leader.
+    pub(crate) const fn awaits_disk(&self) -> bool {
+        self.election.awaits_disk.0
+    }
+
+    /// The disk works, so the server is a candidate again. A quorum that has just agreed is not disturbed.
+    pub(super) fn stand_again(&mut self, turn: &mut Turn<'_, T>) {
+        self.election.awaits_disk.0 = false;
+        let is_open = self.state() == ServerState::Looking && !self.is_finalizing();
+        if is_open && self.initial_vote() > self.election.vote {
+            self.election.vote = self.initial_vote();
+            self.announce_vote(turn);
+            self.check_quorum(turn);
+        }
     }
 
     /// Sends the vote to the voters of the current configuration and the next, and counts it.

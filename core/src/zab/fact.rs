@@ -17,7 +17,7 @@ pub enum ZabFact {
     ElectionStarted {
         /// The new round.
         round: u64,
-        /// The server's initial vote, or `None` if it is not a voter.
+        /// The server's initial vote, or `None` if it is not a voter, or if its disk has failed it as leader.
         vote: Option<Vote>,
         /// Why the server began to look for a leader.
         reason: LookingReason,

@@ -206,14 +206,24 @@ impl<T: Payload> Replica<T> {
         }
     }
 
-    /// No quorum has come within `initLimit`.
+    /// No quorum has come within `initLimit`, or the leader's own disk has not stored its epoch.
     pub(super) fn quorum_overdue(&mut self, turn: &mut Turn<'_, T>) {
-        let established = LeaderStage::Broadcasting;
-        if self.leading().is_some_and(|l| l.stage < established) {
-            let phase = self.phase();
-            self.notes.step(|| Check::NoQuorumInTime);
-            self.look_for_leader(LookingReason::NoQuorumInTime { phase }, turn);
+        match self.leading().map(|leading| leading.stage) {
+            None | Some(LeaderStage::Broadcasting) => return,
+            Some(LeaderStage::SavingEpoch | LeaderStage::SavingCurrent) => {
+                let mut others = self.membership.voters();
+                others.remove(&self.id);
+                // If no quorum can do without this disk, another leader would only wait for it, too.
+                if !self.membership.has_all_quorums(&others) {
+                    return;
+                }
+                self.election.awaits_disk.0 = true;
+            }
+            Some(_) => {}
         }
+        let phase = self.phase();
+        self.notes.step(|| Check::NoQuorumInTime);
+        self.look_for_leader(LookingReason::NoQuorumInTime { phase }, turn);
     }
 
     /// A voter is looking while this leader waits for an epoch (`Leader.reportLookingSid`).

@@ -214,6 +214,9 @@ impl<T: Payload> Replica<T> {
         if self.disk.may_write_queue() {
             self.disk.write_queue(turn.out);
         }
+        if self.awaits_disk() {
+            self.stand_again(turn);
+        }
         let role = (self.state(), self.leader(), self.election.round);
         while role == (self.state(), self.leader(), self.election.round)
             && let Some(then) = due.next()

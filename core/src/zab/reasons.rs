@@ -46,6 +46,11 @@ rule! {
 
 pub(super) fn why(fact: &ZabFact) -> Option<String> {
     Some(match fact {
+        ZabFact::ElectionStarted {
+            vote: None,
+            reason: LookingReason::NoQuorumInTime { .. },
+            ..
+        } => "its disk has not stored its epoch in time, so it cannot lead".into(),
         ZabFact::ElectionStarted { reason, .. } => why_looking(reason),
         ZabFact::RoundAdopted { from, previous, .. } => {
             format!("{from} is in that round, and it was in round {previous}")

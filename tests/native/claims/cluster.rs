@@ -206,7 +206,12 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                 .swap_remove(0)
                 .into_iter()
                 .filter(|peer| now.reaches(id, *peer) && groups(world, *peer) == groups(world, id));
-            ensure!(peers.all(|peer| rank(peer) <= rank(id)));
+            // Neither is a server that has stopped voting for itself because of its disk.
+            let has_withdrawn = |peer| {
+                let vote = zab(world, peer).vote().map(|vote| vote.leader);
+                now.node(peer).disk().is_full() && vote != Some(peer)
+            };
+            ensure!(peers.all(|peer| rank(peer) <= rank(id) || has_withdrawn(peer)));
             cannot_win(now, id, u64::MAX, cause)?;
         }
         Claim::Votes(id, count, uncounted) => {

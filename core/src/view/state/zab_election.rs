@@ -152,9 +152,13 @@ pub(super) fn favourite(health: Health<'_>, server: ServerId) -> Option<ServerId
             )
         })
     };
+    let has_withdrawn = |id| {
+        health.zab(id).is_some_and(Replica::awaits_disk)
+            && health.fault(id, id) == Some(Obstacle::DiskFull)
+    };
     reached
         .into_iter()
-        .filter(|id| health.may_stand(*id))
+        .filter(|id| health.may_stand(*id) && !has_withdrawn(*id))
         .max_by_key(rank)
 }
 

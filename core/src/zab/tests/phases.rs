@@ -405,18 +405,20 @@ fn a_learner_notices_the_end_of_its_connection_when_it_has_written() {
 }
 
 #[test]
-fn a_leader_that_writes_an_epoch_waits_for_no_quorum_meanwhile() {
-    let mut bench = elected(disk(2, &[(2, 1)]));
-    let limit = |bench: &Bench| bench.timer(s(1), Timer::Quorum);
-    assert!(limit(&bench).is_some());
-    learner_says(&mut bench, 2, info(2));
-    assert_eq!(limit(&bench), None, "while it accepts the epoch");
-    write_all(&mut bench);
-    assert!(limit(&bench).is_some());
-    learner_says(&mut bench, 2, ack_epoch(Some(2), z(2, 1)));
-    assert_eq!(limit(&bench), None, "while it begins the epoch");
-    write_all(&mut bench);
-    assert!(limit(&bench).is_some());
+fn a_leader_whose_disk_stores_no_epoch_is_no_candidate_until_the_disk_works() {
+    for is_second_write in [false, true] {
+        let mut bench = elected(disk(2, &[(2, 1)]));
+        learner_says(&mut bench, 2, info(2));
+        if is_second_write {
+            write_all(&mut bench);
+            learner_says(&mut bench, 2, ack_epoch(Some(2), z(2, 1)));
+        }
+        bench.ring(s(1), Timer::Quorum);
+        assert_eq!(bench.at(s(1)).state(), ServerState::Looking);
+        assert_eq!(bench.at(s(1)).vote(), None);
+        write_all(&mut bench);
+        assert_eq!(bench.at(s(1)).vote().map(|vote| vote.leader), Some(s(1)));
+    }
 }
 
 #[test]
