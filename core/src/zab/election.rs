@@ -87,10 +87,11 @@ impl<T: Payload> Replica<T> {
     pub(super) fn announce_vote(&mut self, turn: &mut Turn<'_, T>) {
         let own = self.election.vote.map(|vote| self.ballot(vote));
         let (id, votes) = (self.id, self.membership.is_voter(self.id));
-        if let Standing::Looking(looking) = &mut self.standing
-            && let Some(ballot) = own.filter(|_| votes)
-        {
-            looking.received.insert(id, ballot);
+        if let Standing::Looking(looking) = &mut self.standing {
+            looking.announced_at.0 = turn.now;
+            if let Some(ballot) = own.filter(|_| votes) {
+                looking.received.insert(id, ballot);
+            }
         }
         for voter in self.membership.voters() {
             if voter != self.id {

@@ -11,7 +11,7 @@ use super::epoch::Epoch;
 use super::log::{Entry, Payload};
 use super::message::ToLearner;
 use super::message_kind::MessageKind;
-use crate::digest::HashedIfSet;
+use crate::digest::{HashedIfSet, Unhashed};
 use crate::ids::{ServerId, SessionId, Zxid};
 use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
@@ -60,6 +60,8 @@ pub(super) struct Looking {
     pub(super) settled: SortedMap<ServerId, Ballot>,
     /// How long it waits in silence before it sends its vote again.
     pub(super) patience: Duration,
+    /// When it last sent its vote to all voters.
+    pub(super) announced_at: Unhashed<Time>,
     /// It has a quorum and waits whether a better vote comes.
     pub(super) finalizing: bool,
     /// What its leader said that could not be, if that is why it looks.

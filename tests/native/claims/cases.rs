@@ -234,7 +234,7 @@ const TRAPS: &[(&str, &str, &str)] = &[
         "S3 and S4 have",
     ),
     (
-        "protocol zab; until S5 leader; wait 200ms; partition S4 S5 | S1 S2 S3; request S5; wait 3s; heal all; wait 300ms; expect S4 looking and S5 looking",
+        "protocol zab; until S5 leader; wait 200ms; partition S4 S5 | S1 S2 S3; request S5; wait 3500ms; heal all; wait 300ms; expect S4 looking and S5 looking",
         "S4 and S5 wait to send their votes again.",
         "within",
     ),

@@ -142,8 +142,8 @@ pub enum Claim {
     NotServing(Vec<ServerId>, ServerId),
     /// Under Zab: a looking server that reaches a majority sends its vote again within this time.
     RepeatsVote(ServerId, Duration),
-    /// Under Zab: the looking servers wait to send their votes again. No time is known, because each vote that a server
-    /// hears starts its timer again.
+    /// Under Zab: the looking servers wait to send their votes again. No time is known, because a vote that a server
+    /// hears can start its timer again.
     RepeatVotes(Vec<ServerId>),
 
     /// A leader has appended the direct write with this number, and no other server has that entry.

@@ -51,7 +51,7 @@ impl<T: Payload> Replica<T> {
         if asks && counts && notification.round < self.election.round {
             self.answer(from, turn);
         }
-        if self.goes_on_after(from, notification, turn) {
+        if self.goes_on_after(notification, turn) {
             self.consider(from, notification, turn);
         } else {
             let reason = IgnoreReason::NotBetterThanDecided;
@@ -86,20 +86,13 @@ impl<T: Payload> Replica<T> {
 
     /// Whether the election goes on with this notification. While a server waits out
     /// `finalizeWait`, only a better vote makes it; anything else restarts the wait.
-    fn goes_on_after(
-        &mut self,
-        from: ServerId,
-        notification: &Notification,
-        turn: &mut Turn<'_, T>,
-    ) -> bool {
+    fn goes_on_after(&mut self, notification: &Notification, turn: &mut Turn<'_, T>) -> bool {
         let better = notification.vote.is_some_and(|vote| self.is_better(vote));
         let finalize_wait = self.settings.finalize_wait;
         let Standing::Looking(looking) = &mut self.standing else {
             return false;
         };
         let patience = looking.patience;
-        let (shortest, longest) = self.settings.resend;
-        let is_prolonged = patience > shortest || patience == longest;
         if self
             .notes
             .exception(looking.finalizing && !better, || Check::Finalizing)
@@ -110,12 +103,11 @@ impl<T: Payload> Replica<T> {
         if looking.finalizing {
             looking.finalizing = false;
             turn.cancel_timers(&[Timer::Finalize]);
-        } else if is_prolonged && !self.membership.active.is_voter(from) {
-            // `ZooKeeper` restarts the wait for every notification. A voter of the next configuration may not hear the
-            // present voters, and then repeats its vote between theirs. This server would never repeat its own.
-            return true;
         }
-        turn.set_timer(Timer::Resend, patience);
+        // `ZooKeeper` restarts the wait without a limit, and relies on timing noise. A server that has missed this server's
+        // vote can repeat its own a little more often, and would then never hear the better vote.
+        let latest = looking.announced_at.0 + self.settings.resend.1;
+        turn.set_timer(Timer::Resend, patience.min(latest.since(turn.now)));
         true
     }
 

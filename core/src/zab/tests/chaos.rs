@@ -330,7 +330,7 @@ fn an_interrupted_truncation_that_is_not_discarded_leaves_a_hole_in_the_log() {
     ];
     let holes = |run: &Run| {
         let violation = |seed| run.wander(seed).invariants.violation.take();
-        let mut seeds = sample::size(126..127, 0..1_000);
+        let mut seeds = sample::size(144..145, 0..1_000);
         seeds.find_map(|seed| violation(seed).filter(|v| v.starts_with("log order")))
     };
     assert_eq!(holes(&run), None);
