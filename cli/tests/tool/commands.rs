@@ -253,6 +253,16 @@ fn a_fuzzer_that_finds_nothing_exits_0_and_says_how_fast_it_was() {
     assert!(clean.out.ends_with("no violation\n"));
 }
 
+#[test]
+fn a_snapshot_that_replaces_a_conflicting_log_is_told_with_the_writes_that_are_lost() {
+    let script =
+        include_str!("../../../tests/data/cases/raft/snapshot-replaces-a-conflicting-log.scope");
+    let told = tool(&["run", "-"], script).out;
+    let conflict = "because its own entry 4 is of another term, so it discards its whole log";
+    assert!(told.contains(conflict), "{told}");
+    assert!(told.contains("S1 loses 6 uncommitted writes"), "{told}");
+}
+
 /// A file for a test to write to, which is not there yet.
 fn fresh(name: &str) -> String {
     let file = format!("{}/{name}", env!("CARGO_TARGET_TMPDIR"));

@@ -8,7 +8,7 @@ use super::network::in_flight::{Death, Tag};
 use super::{DirectWrite, Fact, World};
 use crate::concern::CallKey;
 use crate::ids::{Endpoint, ServerId};
-use crate::raft::{Content, Index, RaftFact, Role, Term, Variant};
+use crate::raft::{Content, Index, RaftFact, Role, SnapshotFact, Term, Variant};
 
 /// Only the latest deleted writes are remembered, because every keyframe has its own list.
 const MAX_DELETED: usize = 16;
@@ -135,6 +135,26 @@ impl World {
             }
         }
         deleted.drain(..deleted.len().saturating_sub(MAX_DELETED));
+    }
+
+    /// Finds the overruled direct writes in a log that a snapshot has just replaced. The server's disk still has them.
+    pub(super) fn diagnose_discarded_writes(
+        &self,
+        server: ServerId,
+        fact: &Fact,
+    ) -> Option<Finding> {
+        let Fact::Raft(RaftFact::Snapshot(SnapshotFact::Installed { had, .. })) = *fact else {
+            return None;
+        };
+        let log = self.raft_disk(server)?.log;
+        let is_lost = |write: &&DirectWrite| {
+            let term = log.term_at(Index::new(write.entry.position));
+            write.decision == Some(Decision::Overruled)
+                && write.entry.position <= had.index.number()
+                && term.is_some_and(|term| term.number() == write.entry.id.term)
+        };
+        let count = self.direct_writes().iter().filter(is_lost).count();
+        (count > 0).then_some(Finding::Discarded(count))
     }
 
     /// The committed direct writes among the entries that a server has just deleted. Its disk still has them.

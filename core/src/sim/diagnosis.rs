@@ -51,6 +51,8 @@ pub(super) enum Finding {
         first: Index,
         through: Index,
     },
+    /// A snapshot has replaced a log that held so many direct writes which a later leader has overruled.
+    Discarded(usize),
     /// A packet between servers cannot cross its link, and its sender repeats it.
     Stalled {
         message: Tag,
@@ -180,7 +182,8 @@ impl World {
                 .or_else(|| self.diagnose_session_timeout(client, &record.fact)),
             Endpoint::Server(_) if is_forced => None,
             Endpoint::Server(server) => (self.diagnose_timeout(server, &record.fact))
-                .or_else(|| self.diagnose_catch_up(server, &record.fact)),
+                .or_else(|| self.diagnose_catch_up(server, &record.fact))
+                .or_else(|| self.diagnose_discarded_writes(server, &record.fact)),
         }?;
         let fact = finding.into();
         Some(Record { fact, ..*record })
@@ -209,6 +212,8 @@ impl Explain for Diagnosis {
             Finding::Remark(what) => what.clone(),
             Finding::Act(_) | Finding::Requested { .. } => self.told_of("you").unwrap_or_default(),
             Finding::CaughtUp { .. } => "has caught up".into(),
+            Finding::Discarded(1) => "loses an uncommitted write".into(),
+            Finding::Discarded(count) => format!("loses {count} uncommitted writes"),
             Finding::Stalled { message, cargo, .. } => {
                 let Tag { kind, from, to, .. } = message;
                 format!(
@@ -234,6 +239,7 @@ impl Explain for Diagnosis {
             Finding::CaughtUp { leader, first, through } => {
                 format!("{leader} sent it the missing {}", entries(first.number(), through.number()))
             }
+            Finding::Discarded(_) => "the snapshot replaces its log, and a later leader has committed other entries".into(),
             Finding::Stalled { message, why, .. } => why.reason(message.from, message.to),
             Finding::OtherTimeout { asked, granted, ticks } if granted < asked => {
                 format!("a server grants at most {ticks} ticks")
@@ -292,6 +298,7 @@ impl Explain for Diagnosis {
             Finding::Remark(_) | Finding::Act(_) | Finding::OtherTimeout { .. } => {
                 FactKind::Other.gist()
             }
+            Finding::Discarded(_) => FactKind::Routine.gist(),
             Finding::Requested { .. } => FactKind::Act.gist(),
             Finding::Stalled { message, .. } => FactKind::Routine.gist().peer(message.to),
             Finding::CaughtUp { leader: peer, .. }

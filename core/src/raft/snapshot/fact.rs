@@ -195,6 +195,10 @@ impl Explain for SnapshotFact {
             Self::Installed { had, .. } if had.index == Index::ZERO => {
                 "its log was empty, and the leader no longer has the first entries".into()
             }
+            Self::Installed { last, had, .. } if had.index >= last.index => format!(
+                "its own entry {} is of another term, so it discards its whole log, which ended with {had}",
+                last.index
+            ),
             Self::Installed { had, .. } => {
                 format!(
                     "its log ended with {had}, and the leader no longer has the entries after it"
