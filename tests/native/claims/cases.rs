@@ -16,6 +16,22 @@ const CASES: &[(&str, &str)] = &[
         "servers 3; cut S1 -> S3; cut S2 -> S3; timeout S3; wait 40ms",
         "S1 and S2 cannot answer S3. S3 keeps asking for votes, which restarts the election timers of S1 and S2.",
     ),
+    (
+        "servers 3; timeout S3; wait 200ms; cut S1 -> S3; wait 1s",
+        "S1 cannot answer S3.",
+    ),
+    (
+        "protocol zab; servers 3; wait 500ms; cut S1 -> S3; cut S2 -> S3; wait 500ms",
+        "S2 has elected S3, but ",
+    ),
+    (
+        "protocol zab; servers 3; wait 400ms; crash S1; cut S2 -> S1; wait 500ms; restart S1; wait 5s",
+        "S1 joins only when a majority of its voters name S3 as their leader, but S2 cannot answer S1.",
+    ),
+    (
+        "protocol zab; servers 4; set observers 1; wait 500ms; reconfigure S2 S3 S4 learner S1; until message ACK S2 -> S3; drop ACK S2 -> S3; wait 5s",
+        "S2 joins only when a majority of its voters name S3 as their leader, but S4 is still an observer.",
+    ),
     ("servers 1; until leader; crash S1", "No server is running."),
     (
         "servers 3; set no-op off; wait 1s; request S1; until S2 log 1; crash S1; timeout S2; wait 1s",

@@ -389,6 +389,12 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             all.iter()
                 .all(|id| now.is(&format!("{id} up and not {id} serving")))
         ),
+        Claim::LacksWitnesses(id, leader, ref cause) => {
+            now.exists(cause)?;
+            ensure!(world.leads(leader), now.is(&format!("{id} looking")));
+            let is_named = |voter| cause.obstacles.iter().any(|(_, named, _)| *named == voter);
+            ensure!(!has_majority(world, id, |voter| voter != id && !is_named(voter)));
+        }
         Claim::RepeatsVote(id, wait) => {
             let has_news = |later: &World| {
                 let mut flying = later.network().flying();

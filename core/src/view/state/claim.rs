@@ -140,6 +140,8 @@ pub enum Claim {
     Followed(ServerId),
     /// The servers turn clients away, because they have not joined this leader.
     NotServing(Vec<ServerId>, ServerId),
+    /// Under Zab: a looking server joins this leader only on the word of a majority, and the cause keeps it from hearing one.
+    LacksWitnesses(ServerId, ServerId, Cause),
     /// Under Zab: a looking server that reaches a majority sends its vote again within this time.
     RepeatsVote(ServerId, Duration),
     /// Under Zab: the looking servers wait to send their votes again. No time is known, because a vote that a server

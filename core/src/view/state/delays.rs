@@ -2,9 +2,9 @@
 
 use super::bottlenecks::{among_voters, congestion, disk, is_prompt, latency, round_trip, slow};
 use super::campaigns::may_be_led;
-use super::claim::{Claim, Statement};
+use super::claim::{Cause, Claim, Statement};
 use super::election::{could_win, lasting_obstacle};
-use super::health::Health;
+use super::health::{Health, Obstacle};
 use super::words::delays::sentences;
 use crate::ids::{Endpoint, ServerId};
 use crate::machine::Timer;
@@ -152,14 +152,51 @@ pub(super) fn not_serving(health: Health<'_>, leader: ServerId) -> Option<Statem
         let parts = [(leader, leader)].into_iter().chain(round_trip(leader, id));
         parts.filter(move |part| is_late || congestion(health, *part).is_some())
     });
-    let reason = slow(health, parts).or_else(|| repeated_votes(health, reached()));
-    // Every member passes through this state for a moment after an election.
-    let urgency = reason
-        .as_ref()
-        .map_or(Urgency::Passing, |_| Urgency::Notable);
+    let reason = reached()
+        .find_map(|id| lacks_witnesses(health, id, leader))
+        .or_else(|| slow(health, parts))
+        .or_else(|| repeated_votes(health, reached()));
+    let urgency = match reason {
+        Some(Claim::LacksWitnesses(..)) if !health.is_backed(leader) => Urgency::Stuck,
+        Some(_) => Urgency::Notable,
+        // Every member passes through this state for a moment after an election.
+        None => Urgency::Passing,
+    };
     let mut claims = vec![Claim::NotServing(out, leader)];
     claims.extend(reason);
     Some(Topic::Servers.state(urgency, claims))
+}
+
+/// Under Zab: a looking server hears the leader, but too few voters that could confirm it. The word of a server that
+/// still observes does not count, even if a proposed configuration makes it a voter.
+fn lacks_witnesses(health: Health<'_>, id: ServerId, leader: ServerId) -> Option<Claim> {
+    let replica = health
+        .zab(id)
+        .filter(|replica| replica.state() == zab::ServerState::Looking)?;
+    let obstacle = |voter| {
+        let observes = health
+            .zab(voter)
+            .is_some_and(|peer| peer.state() == zab::ServerState::Observing)
+            && replica.membership().active.is_observer(voter);
+        let fault = health
+            .fault(id, voter)
+            .filter(|fault| *fault != Obstacle::DiskFull);
+        fault.or(observes.then_some(Obstacle::Observer))
+    };
+    // The server's own vote counts only if it is for the leader.
+    let is_own_vote = replica.vote().is_some_and(|vote| vote.leader == leader);
+    let may_confirm = |voter| {
+        if voter == id {
+            return is_own_vote;
+        }
+        obstacle(voter).is_none() || health.is_arriving(voter, id)
+    };
+    let cause = Cause {
+        reached: None,
+        ..health.cause(id, obstacle)
+    };
+    (!health.decide(id, may_confirm) && !cause.obstacles.is_empty())
+        .then_some(Claim::LacksWitnesses(id, leader, cause))
 }
 
 /// Under Zab: a looking server learns of the leader only from the answers to its vote, which it repeats ever more rarely.
@@ -188,7 +225,7 @@ fn repeated_votes(health: Health<'_>, servers: impl Iterator<Item = ServerId>) -
     };
     let waiting: Vec<_> = servers.filter_map(wait).collect();
     waiting.first()?;
-    // The vote of another looking server starts the timer again.
+    // The vote of another looking server can start the timer again.
     let is_alone = |id| {
         !health
             .awake()

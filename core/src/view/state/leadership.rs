@@ -181,7 +181,7 @@ fn reserve(health: Health<'_>, leader: ServerId) -> Option<Statement> {
     Some(Topic::Servers.state(urgency, claims))
 }
 
-/// The running voters that hear no leader.
+/// The running voters that hear no leader, or cannot answer it.
 fn cut_off(health: Health<'_>, leader: ServerId) -> Option<Statement> {
     let is_lost = |id| {
         health.is_awake(id)
@@ -189,7 +189,9 @@ fn cut_off(health: Health<'_>, leader: ServerId) -> Option<Statement> {
             && if health.has_connections() {
                 !health.talk(leader, id)
             } else {
-                !health.carries(leader, id) && !health.hears_leader(id)
+                // A follower that hears the leader but cannot answer stores entries in vain, and reports no client.
+                let hears = health.carries(leader, id);
+                hears && !health.carries(id, leader) || !hears && !health.hears_leader(id)
             }
     };
     let cause = health.cause(leader, |id| {

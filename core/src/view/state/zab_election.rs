@@ -30,9 +30,12 @@ pub(super) fn under_way(health: Health<'_>) -> Option<Claim> {
             has_epoch: health.zab(leader)?.phase() == Phase::Synchronisation,
         });
     }
-    let is_free = |id| health.zab(id).map(Replica::state) == Some(ServerState::Looking);
+    let is_free_for = |candidate, id| {
+        health.zab(id).map(Replica::state) == Some(ServerState::Looking)
+            && (id == candidate || health.talk(candidate, id))
+    };
     let best = best(ServerState::Looking);
-    if best.is_none_or(|best| !health.decide(best.leader, is_free))
+    if best.is_none_or(|best| !health.decide(best.leader, |id| is_free_for(best.leader, id)))
         && let Some(claim) = health.awake().find_map(|id| stranded(health, id))
     {
         return Some(claim);

@@ -261,6 +261,17 @@ impl Health<'_> {
                 );
                 words![&servers[..], serve, " not joined ", leader, "."]
             }
+            Claim::LacksWitnesses(id, leader, ref cause) => {
+                let rule = " joins only when a majority of its voters name ";
+                words![
+                    id,
+                    rule,
+                    leader,
+                    " as their leader, but ",
+                    self.because(cause, id),
+                    "."
+                ]
+            }
             Claim::RepeatsVote(id, wait) => {
                 let again = " waits to send its vote again. Unless it hears from another server first, it does so within ";
                 words![id, again, wait, "."]
