@@ -65,6 +65,19 @@ fn a_client_that_is_ahead_of_its_server_is_said_to_be_refused() {
 }
 
 #[test]
+fn a_master_with_a_full_disk_is_not_said_to_lose_its_lease() {
+    let lines = [
+        "timeout S3",
+        "until S3 leader and serving",
+        "disk S3 full",
+        "crash S1",
+        "wait 1s",
+    ];
+    let expected = "S3 still has its master lease, which needs no write. But no value can be chosen: S1 is down and S3 cannot write to its disk.";
+    first("protocol chubby\nservers 3", &lines, expected);
+}
+
+#[test]
 fn a_cluster_without_a_leader_says_who_tries_next_and_when() {
     let next = "No leader yet. S3 will stand for election within 40 ms.";
     first(RAFT, &[], next);

@@ -103,10 +103,24 @@ fn hindered(health: Health<'_>, proposer: &dyn AnyReplica) -> Vec<(ServerId, Obs
         .collect()
 }
 
+/// Whether a majority can store what a proposer sends.
 fn reaches_majority(health: Health<'_>, proposer: &dyn AnyReplica) -> bool {
-    let hindered = hindered(health, proposer);
+    has_majority_despite(health, proposer, None)
+}
+
+/// Whether a majority can answer a proposer, with or without room on their disks.
+fn hears_majority(health: Health<'_>, proposer: &dyn AnyReplica) -> bool {
+    has_majority_despite(health, proposer, Some(Obstacle::DiskFull))
+}
+
+fn has_majority_despite(
+    health: Health<'_>,
+    proposer: &dyn AnyReplica,
+    harmless: Option<Obstacle>,
+) -> bool {
     let helps = |id| {
-        hindered.iter().all(|(it, _)| *it != id)
+        let fault = health.fault(proposer.id(), id);
+        (fault.is_none() || fault == harmless)
             && health
                 .world
                 .paxos_replica(id)
@@ -141,6 +155,14 @@ fn absent(health: Health<'_>, proposer: &dyn AnyReplica) -> Vec<Part> {
 fn office(health: Health<'_>, master: &dyn AnyReplica) -> Said {
     let (id, ballot) = (master.id(), master.promised());
     match (master.reign(), lease_left(health, master)) {
+        (_, Some(_)) if !reaches_majority(health, master) && hears_majority(health, master) => {
+            let stuck =
+                " still has its master lease, which needs no write. But no value can be chosen: ";
+            (
+                Urgency::Stuck,
+                words![id, stuck, absent(health, master), "."],
+            )
+        }
         (_, Some(left)) if !reaches_majority(health, master) => {
             let parts = words![
                 id,
