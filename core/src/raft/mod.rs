@@ -143,6 +143,8 @@ pub struct Replica<P: Payload> {
     election_deadline: Option<Time>,
     election_timeout: Duration,
     storage: Storage,
+    /// As follower: since when it lacks committed entries while its disk confirms nothing.
+    stalled_since: Unhashed<Option<Time>>,
     held: Vec<Held<P>>,
     reads: Reads,
     /// When it last heard from a leader, where voters are loyal.
@@ -211,6 +213,7 @@ impl<P: Payload> Replica<P> {
             skipped: Unhashed(None),
             election_deadline: None,
             election_timeout: Duration::ZERO,
+            stalled_since: Unhashed(None),
             held: Vec::new(),
             reads: Reads::booted(random),
             // After a restart, the server cannot know whether a leader's lease still relies on it.
@@ -482,6 +485,7 @@ impl<P: Payload> Replica<P> {
     /// itself may be counted.
     fn stored(&mut self, token: Token, turn: &mut Turn<'_, P>) {
         self.storage.confirm(token);
+        self.stalled_since.0 = None;
         let before = turn.out.len();
         for Held { to, message, .. } in self.held.extract_if(.., |held| held.token <= token) {
             turn.out.push(Output::Send { to, message });

@@ -101,6 +101,11 @@ pub enum ServerFact {
         /// Its time to live.
         ttl: Duration,
     },
+    /// A Raft follower has closed a connection, because its disk keeps it from applying what is committed.
+    DiskStalled {
+        /// The connection.
+        connection: ConnectionId,
+    },
 }
 
 /// Why a server closes a client connection.
@@ -153,6 +158,7 @@ impl Explain for ServerFact {
             }
             Self::ClosedConnection { .. }
             | Self::SkippedWrite { .. }
+            | Self::DiskStalled { .. }
             | Self::LeaderUnreachable { .. } => "closes a client's connection".into(),
             Self::ConfigurationForced { configuration } => {
                 format!("uses the configuration {configuration} from its file")
@@ -202,6 +208,9 @@ impl Explain for ServerFact {
             }
             Self::SkippedWrite { .. } => {
                 "it has skipped one of the client's writes, and applied a later one".into()
+            }
+            Self::DiskStalled { .. } => {
+                "its disk confirms nothing, so the leader sends it no more entries".into()
             }
             Self::LeaderUnreachable { leader, .. } => {
                 format!(
@@ -279,6 +288,7 @@ impl Explain for ServerFact {
             },
             Self::ClosedConnection { .. }
             | Self::SkippedWrite { .. }
+            | Self::DiskStalled { .. }
             | Self::LeaderUnreachable { .. }
             | Self::Deviated(_) => {
                 return None;
@@ -294,6 +304,7 @@ impl Explain for ServerFact {
             | Self::ConfirmedFalsely { .. }
             | Self::ConfigurationForced { .. }
             | Self::SkippedWrite { .. }
+            | Self::DiskStalled { .. }
             | Self::LeaderUnreachable { .. }
             | Self::Deviated(_) => Weight::Turn,
             Self::ClosedConnection { .. }
@@ -334,6 +345,7 @@ impl Explain for ServerFact {
             Self::VotedFalsely { .. }
             | Self::ConfirmedFalsely { .. }
             | Self::ConfigurationForced { .. }
+            | Self::DiskStalled { .. }
             | Self::LeaderUnreachable { .. }
             | Self::SkippedWrite { .. } => FactKind::Other.gist(),
             Self::Deviated(_) => FactKind::Other

@@ -121,6 +121,11 @@ impl Storage {
         self.last_of(Unsynced::Chunk).max(self.awaits_hard_state())
     }
 
+    /// Whether the disk has confirmed every write.
+    pub(in crate::raft) fn is_settled(&self) -> bool {
+        self.unsynced.is_empty()
+    }
+
     fn last_of(&self, kind: Unsynced) -> Option<Token> {
         let mut latest_first = self.unsynced.iter().rev();
         let found = latest_first.find(|(_, write)| *write == kind);

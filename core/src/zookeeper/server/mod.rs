@@ -229,6 +229,7 @@ impl Server {
                     self.pass_on_burst(now, out);
                     if let Some(sender) = sender {
                         self.repeat_failed_reports(sender, out);
+                        self.dismiss_clients_if_stalled(now, out);
                     }
                 }
                 ByProtocol::Zab(side) => match input {

@@ -4,3 +4,4 @@ pub(super) mod outbox;
 pub(super) mod reconfiguration;
 pub(super) mod reports;
 pub(super) mod side;
+mod stall;
