@@ -3,6 +3,9 @@
 use super::Player;
 use crate::script::{ClientAction, Command};
 use crate::server::Protocol;
+use crate::sim::{Node, Settings};
+use crate::spec::Ability;
+use crate::time::Time;
 use crate::zookeeper::ErrorCode;
 
 /// A correction, and the runs that it may change.
@@ -13,7 +16,7 @@ struct Correction {
     clause: &'static str,
 }
 
-const CORRECTIONS: [Correction; 5] = [
+const CORRECTIONS: [Correction; 10] = [
     Correction {
         since: 16,
         may_change: Player::changes_raft,
@@ -38,6 +41,35 @@ const CORRECTIONS: [Correction; 5] = [
         since: 17,
         may_change: Player::denies_a_recipe,
         clause: "a recipe now works below a znode in which it may create nothing",
+    },
+    Correction {
+        since: 17,
+        may_change: Player::tests_a_leaders_majority,
+        clause: "check-quorum now counts every answer of a follower",
+    },
+    Correction {
+        since: 17,
+        may_change: |player| player.world().settings().raft.lease_reads,
+        clause: "a voter now stays loyal under a lease, however it learns of a later term",
+    },
+    Correction {
+        since: 17,
+        may_change: Player::changes_raft_members_with_a_hitch,
+        clause: "a leader now changes the members by their latest answers, and not while it hands over",
+    },
+    Correction {
+        since: 17,
+        may_change: Player::prolongs_a_zab_election,
+        clause: "a Zab server now repeats its vote on time, and makes way if its disk is stuck",
+    },
+    Correction {
+        since: 17,
+        may_change: |player| {
+            player.header().protocol.runs_raft()
+                && player.world().clients().next().is_some()
+                && player.has_command(|command| matches!(command, Command::Disk { .. }))
+        },
+        clause: "a follower whose disk is stuck now sends its clients away",
     },
 ];
 
@@ -77,6 +109,62 @@ impl Player {
                         | Command::Network { .. }
                 )
             })
+    }
+
+    /// Whether a fault, or hardware that is slower than usual, may have delayed an answer between servers.
+    fn hinders_servers(&self) -> bool {
+        let settings = self.world().settings();
+        let usual = Settings::default();
+        let is_slow = settings.link != usual.link
+            || settings.storage > usual.storage
+            || !settings.disk_bandwidth.is_unlimited();
+        is_slow
+            || self.has_faulty_links()
+            || self.has_command(|command| {
+                matches!(
+                    command,
+                    Command::Crash { .. }
+                        | Command::Pause { .. }
+                        | Command::Disk { .. }
+                        | Command::Drop { .. }
+                        | Command::DropKind { .. }
+                        | Command::Hold { .. }
+                        | Command::Delay { .. }
+                )
+            })
+    }
+
+    /// Whether a Zab election may have reached one of its limits, or may have met the voters of a proposed configuration.
+    fn prolongs_a_zab_election(&self) -> bool {
+        let settings = self.world().settings();
+        let limit = settings.zab.init_time().min(settings.zab.resend.1);
+        let is_long = self.world().now().since(Time::ZERO) >= limit;
+        let may_change = settings.reconfig
+            || self.has_command(|command| matches!(command, Command::Reconfigure { .. }));
+        settings.protocol.has(Ability::Epochs) && self.hinders_servers() && (is_long || may_change)
+    }
+
+    fn tests_a_leaders_majority(&self) -> bool {
+        self.header().protocol.runs_raft()
+            && self.world().settings().raft.check_quorum
+            && self.hinders_servers()
+    }
+
+    /// Whether a change of Raft's members may have met a learner, a transfer or a fault. A client's change is no
+    /// command of its own, so every run with other members than at its start counts.
+    fn changes_raft_members_with_a_hitch(&self) -> bool {
+        let world = self.world();
+        let is_asked = self.has_command(|command| matches!(command, Command::Reconfigure { .. }));
+        let mut servers = world.nodes().iter().map(Node::id);
+        let is_changed = servers.any(|server| {
+            world.configuration_of(server) != Some(world.configuration_at_birth(server))
+        });
+        let has_hitch = self.hinders_servers()
+            || self.has_command(|command| match command {
+                Command::Reconfigure { learners, .. } => !learners.is_empty(),
+                command => matches!(command, Command::Transfer { .. }),
+            });
+        self.header().protocol.runs_raft() && if is_asked { has_hitch } else { is_changed }
     }
 
     /// Whether a client of ZooKeeper's service has met a faulty link, has lost a connection, or shares its session.

@@ -14,7 +14,9 @@ fn released_scenarios_run_as_they_did() {
         "scenarios/zab-paper-figure-1.scope",
         "scenarios/zab-uncommitted-kept.scope",
     ];
-    AC2CF1B.assert_scenarios(77, &with_cuts, "ac2cf1b");
+    // They also cover the timer of an observer that looks for a leader after the script's end.
+    let changed = [&with_cuts[..], &["scenarios/zab-observer.scope"]].concat();
+    AC2CF1B.assert_scenarios(77, &changed, "ac2cf1b");
 }
 
 #[test]
