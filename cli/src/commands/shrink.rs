@@ -12,7 +12,7 @@ use crate::{Verdict, print_line};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Shrink {
-    /// A script whose run violates a property; - is the standard input.
+    /// A script whose run violates a property, or whose last `until` or `expect` fails; - is the standard input.
     file: String,
     /// Write the short script to this file, instead of the standard output.
     #[arg(short, long, value_name = "OUT")]

@@ -245,6 +245,25 @@ fn a_long_finding_shrinks_to_a_few_lines_that_violate_the_same() {
 }
 
 #[test]
+fn a_failed_wait_is_shortened_to_its_cause_and_keeps_the_faults_that_last() {
+    // Without check-quorum, S1 stays leader although it hears nobody. Without `restart S2`, the wait would fail, too.
+    let long = "servers 3\nat 0ms timeout S1\nat 300ms pause S3\nat 350ms resume S3\nat 400ms crash S2\n\
+        at 450ms restart S2\nat 460ms snapshot S1\nat 600ms network loss 0%\nat 700ms cut S2 -> S1\n\
+        at 700ms cut S3 -> S1\nat 800ms client A create /a\nuntil client A answered ok within 1s\n";
+    let short = tool(&["shrink", "-"], long);
+    assert_eq!(short.code, 0, "{}", short.err);
+    assert!(short.err.contains(" still violate liveness ("));
+    for gone in ["pause", "crash", "snapshot"] {
+        assert!(!short.out.contains(gone), "{}", short.out);
+    }
+    for kept in ["cut S2 -> S1", "cut S3 -> S1", "create /a"] {
+        assert!(short.out.contains(kept), "{}", short.out);
+    }
+    let shown = tool(&["run", "-"], &short.out);
+    assert!(shown.err.contains("timed out after 1s"), "{}", shown.err);
+}
+
+#[test]
 fn a_fuzzer_that_finds_nothing_exits_0_and_says_how_fast_it_was() {
     let clean = tool(&["fuzz", "--seeds", "0..5", "--duration", "1s"], "");
     assert_eq!(clean.code, 0);

@@ -9,12 +9,14 @@
 //! | `dice` | random choices, for everybody who makes up runs |
 //! | `storm` | a random run as a script: faults, and clients at work |
 //! | `shrink` | a shorter script that violates the same |
+//! | `demand` | what a shorter script must keep, if an `until` or `expect` fails |
 //! | `trial` | the verdict on one run; under a variant of Raft, a stuck cluster counts, too |
 //! | `account` | the run that was found, told in steps |
 //! | `lines`, `departures` | the words for its ordinary steps, and for those that depart from Raft |
 //! | `hunt`, `plan`, `run` | the search of **What if…**, which goes on to harm that a reader can see |
 
 mod account;
+mod demand;
 mod departures;
 mod hunt;
 mod lines;

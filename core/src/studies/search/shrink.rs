@@ -9,6 +9,7 @@ use std::ops::Range;
 
 use thiserror::Error;
 
+use super::demand::Demand;
 use super::trial::{LIVENESS, Outcome, Trial};
 use crate::history::{Attempt, Ended};
 use crate::ids::ServerId;
@@ -49,6 +50,8 @@ pub struct Shrinker {
     limit: Time,
     /// Whether the violation can only be judged at the end of a run.
     at_end: bool,
+    /// The step that fails after the best script, if no invariant is violated.
+    demand: Option<Demand>,
     /// Whether there may be fewer servers in the end.
     may_lose_servers: bool,
     /// What is tried next, the last one first.
@@ -87,13 +90,20 @@ enum ShrinkStage {
 
 impl Shrinker {
     /// Runs a script up to its first violation, to make it shorter from there. This takes as long as
-    /// the script does.
-    pub fn new(script: Script) -> Result<Self, Unbroken> {
+    /// the script does. A script also counts as violating `liveness` if its last step is an `until` or
+    /// `expect` that fails.
+    pub fn new(mut script: Script) -> Result<Self, Unbroken> {
         let mut attempt = Attempt::new(script.clone(), Time::MAX).ok_or(Unbroken)?;
         loop {
             match attempt.go_on(1_000) {
                 None => {}
-                Some(Ended::Held) => return Err(Unbroken),
+                Some(Ended::Held) => {
+                    let demand = Demand::take(&mut script, &attempt).ok_or(Unbroken)?;
+                    return Ok(Self {
+                        demand: Some(demand),
+                        ..Self::of(script, LIVENESS, attempt.world().now(), false)
+                    });
+                }
                 Some(Ended::Violated(violation)) => {
                     return Ok(Self::of(
                         script,
@@ -121,6 +131,7 @@ impl Shrinker {
             violated,
             limit: violated + if at_end { Duration::ZERO } else { SLACK },
             at_end,
+            demand: None,
             may_lose_servers: true,
             stage: ShrinkStage::Steps(2 * script.steps.len().max(1)),
             best: script,
@@ -145,8 +156,11 @@ impl Shrinker {
     }
 
     /// The shortest script so far, with an end just after the violation. If `expects`, it expects the
-    /// violation, and so it is a test that passes.
+    /// violation, and so it is a test that passes. After a failed `until` or `expect`, it ends with that step.
     pub fn script(&self, expects: bool) -> Script {
+        if let Some(script) = (self.demand.as_ref()).and_then(|demand| demand.after(&self.best)) {
+            return script;
+        }
         let Script { header, steps } = self.best.clone();
         let mut steps: Vec<Step> = steps.into_iter().map(|step| step.value).collect();
         let violated = self.violated.as_micros().div_ceil(1_000);
@@ -232,7 +246,9 @@ impl Shrinker {
                     .steps
                     .extend(Script::new(judged.header.clone(), vec![end]).steps);
             }
-            let trial = if self.property == LIVENESS {
+            let trial = if let Some(demand) = &self.demand {
+                Trial::of_demand(&judged, demand)
+            } else if self.property == LIVENESS {
                 Trial::of_progress(judged)
             } else {
                 Trial::of_safety(judged, self.limit)
@@ -254,6 +270,8 @@ impl Shrinker {
             ShrinkStage::Steps(size) if size > 1 => {
                 ShrinkStage::Steps(size.div_ceil(2).min(steps.max(1)))
             }
+            // With other settings, a known weakness of the protocol could fail the same demand.
+            ShrinkStage::Steps(_) if self.demand.is_some() => ShrinkStage::Times,
             ShrinkStage::Steps(_) => ShrinkStage::Settings,
             ShrinkStage::Settings if self.may_lose_servers => ShrinkStage::Servers,
             ShrinkStage::Settings | ShrinkStage::Servers => ShrinkStage::Times,

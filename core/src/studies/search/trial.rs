@@ -1,5 +1,6 @@
 //! Judges one run: it violates an invariant, leaves the cluster stuck, or does no harm.
 
+use super::demand::Demand;
 use crate::history::{Attempt, Ended};
 use crate::script::{Script, Setting, Step};
 use crate::sim::health::Health;
@@ -30,6 +31,8 @@ pub(super) struct Trial {
     /// The same acts under correct Raft, until they are tried. A cluster that is stuck there, too, proves nothing.
     control: Option<Script>,
     limit: Time,
+    /// The script's last step, if its failure is looked for.
+    demand: Option<Demand>,
 }
 
 impl Trial {
@@ -40,6 +43,7 @@ impl Trial {
             settled: None,
             control: None,
             limit,
+            demand: None,
         })
     }
 
@@ -50,6 +54,14 @@ impl Trial {
             settled: Some(settled),
             control: Some(with_correct_rules(script.clone())),
             ..Self::of_safety(script, limit)?
+        })
+    }
+
+    /// Looks for the failure of a demand after the script's steps.
+    pub(super) fn of_demand(script: &Script, demand: &Demand) -> Option<Self> {
+        Some(Self {
+            demand: Some(demand.clone()),
+            ..Self::of_safety(demand.after(script)?, Time::MAX)?
         })
     }
 
@@ -71,6 +83,9 @@ impl Trial {
             });
         }
         ended?;
+        if (self.demand.as_ref()).is_some_and(|demand| demand.fails_alike(&self.attempt)) {
+            return Some(Outcome::Failed(LIVENESS, world.now()));
+        }
         let control = self.control.take().filter(|_| is_whole(world));
         match control.and_then(|script| Attempt::new(script, self.limit)) {
             Some(attempt) => self.attempt = attempt,
