@@ -73,7 +73,7 @@ fn in_a_few_random_runs_every_promise_is_kept_and_a_rule_is_missed() {
             duration: Duration::from_secs(5),
             ..Options::default()
         };
-        let (runs, least) = sample::size((2, 10), (60, 1_000));
+        let (runs, least) = sample::size((6, 30), (60, 1_000));
         let summary = run_seeds(0..runs, &options, false, |_| {});
         assert_eq!(summary.findings.into_values().next(), None);
         assert!(summary.tally.entries > least, "{:?}", summary.tally);

@@ -12,6 +12,8 @@ pub(crate) enum Beside {
     Strangers,
     Procedures,
     Requests,
+    Subset,
+    Majority,
 }
 
 impl Beside {

@@ -1,6 +1,7 @@
 //! Random runs: clusters, faults and clients made up from a seed, with every invariant watching.
 //!
-//! A run has three phases. In the first the `adversary` does its worst and the clients work. Then
+//! A run has four phases. In the first the `adversary` does its worst and the clients work. Then only a
+//! `majority` is repaired, and must serve the old clients while the other faults last. Then
 //! all faults end, and the cluster must come back to life: `calm`. Last, it must bear what happens to
 //! a healthy cluster, such as a silent server: `endurance`, and an operator's `procedures`. Whatever goes wrong is a
 //! [`Finding`], with the run as a script that shows it again.
@@ -15,6 +16,7 @@ mod requests;
 pub(crate) mod results;
 mod seeds;
 mod small;
+mod subset;
 pub(crate) mod trial;
 
 use std::collections::BTreeMap;

@@ -1,12 +1,14 @@
 //! A random run of a small system, or of a service other than ZooKeeper: faults and requests, and then the system's own check of its recovery.
 
-use quorumscope_core::script::{Header, Step};
+use quorumscope_core::script::{Command, Header, Step};
 use quorumscope_core::search::storm;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::time::{Duration, Time};
 
 use super::recovery::calm::{self, Failed};
 use super::recovery::demands::demand;
+use super::recovery::majority;
+use super::subset::Subset;
 use super::trial::Trial;
 
 pub(super) fn run(header: Header, duration: Duration) -> (Trial, Result<(), Failed>) {
@@ -21,6 +23,7 @@ pub(super) fn run(header: Header, duration: Duration) -> (Trial, Result<(), Fail
 
 fn run_faults(header: Header, duration: Duration) -> Trial {
     let script = storm(&header, header.seed, duration);
+    let mut subset = Subset::new(header.seed).filter(|_| header.protocol.runs_raft());
     let mut trial = Trial::new(header);
     trial.add_requests(duration);
     for step in script.steps {
@@ -28,6 +31,9 @@ fn run_faults(header: Header, duration: Duration) -> Trial {
             at: Some(at),
             command,
         } = step.value
+            && subset
+                .as_mut()
+                .is_none_or(|subset| is_among(&command, subset))
             && advance(&mut trial, at)
         {
             trial.command(&command);
@@ -37,6 +43,18 @@ fn run_faults(header: Header, duration: Duration) -> Trial {
     trial
 }
 
+/// Whether a run with this subset carries out a command. Repairs, and the lines that start a client, always stay.
+fn is_among(command: &Command, subset: &mut Subset) -> bool {
+    let line = command.to_string();
+    let verb_at = if matches!(command, Command::Client { .. }) {
+        2
+    } else {
+        0
+    };
+    let verb = line.split(' ').nth(verb_at).unwrap_or_default();
+    matches!(verb, "restart" | "resume" | "heal" | "open" | "put" | "add") || subset.has_verb(verb)
+}
+
 /// Runs until a time or a violation. Returns whether all invariants hold.
 fn advance(trial: &mut Trial, until: Time) -> bool {
     while trial.is_safe() && trial.event(until) {}
@@ -44,6 +62,9 @@ fn advance(trial: &mut Trial, until: Time) -> bool {
 }
 
 fn recover(trial: &mut Trial) -> Result<(), Failed> {
+    if trial.world.settings().protocol.runs_raft() {
+        majority::outlast(trial)?;
+    }
     calm::end_faults(trial);
     if trial.world.settings().protocol.has(Ability::Membership) {
         calm::gather(trial)?;
@@ -112,22 +133,22 @@ mod tests {
     /// Seeds that show each of etcd's rules, and some of Raft's under etcd.
     const ETCD_SEEDS: [(&str, u64); 18] = [
         ("reads_ask_majority", 7),
-        ("apply_reads_everywhere", 0),
+        ("apply_reads_everywhere", 2),
         ("never_retry_writes", 0),
         ("new_leader_extends_leases", 0),
         ("only_leader_expires_leases", 0),
         ("renewals_ask_majority", 27),
         ("resume_from_next_revision", 0),
         ("cancel_compacted_watches", 0),
-        ("compaction_keeps_tombstones", 1),
-        ("watches_keep_their_place", 74),
+        ("compaction_keeps_tombstones", 0),
+        ("watches_keep_their_place", 16),
         ("waiter_checks_own_key", 0),
-        ("fence_checks_revision", 1),
-        ("up_to_date_vote", 1),
+        ("fence_checks_revision", 0),
+        ("up_to_date_vote", 6),
         ("sync_before_reply", 6),
-        ("commit_bound_by_new_entries", 3),
-        ("joint_majorities", 13),
-        ("one_change_at_a_time", 3),
+        ("commit_bound_by_new_entries", 10),
+        ("joint_majorities", 10),
+        ("one_change_at_a_time", 0),
         ("read_fresh_acks", 14),
     ];
 

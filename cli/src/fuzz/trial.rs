@@ -5,7 +5,8 @@ use quorumscope_core::client::Client;
 use quorumscope_core::client::recipes::{Progress, Running};
 use quorumscope_core::history::{Player, Recording, Timed};
 use quorumscope_core::script::{
-    Command, Header, Located, Names, Script, Setting, Step, execute, parse_command_with,
+    Command, Header, Located, Names, Script, Setting, Step, execute, holds, parse_command_with,
+    parse_line_with,
 };
 use quorumscope_core::server::Server;
 use quorumscope_core::sim::World;
@@ -20,8 +21,10 @@ use super::dice::Dice;
 use super::faults::adversary::Adversary;
 use super::faults::incidents::Incidents;
 use super::recovery::calm;
-use super::recovery::{endurance, procedures};
+use super::recovery::excuses::{Elections, outsider_prevents_repair};
+use super::recovery::{endurance, majority, procedures};
 use super::requests::Requests;
+use super::subset::Subset;
 use super::{Finding, Options, Outcome, Tally, plan, small};
 use crate::raft_trace;
 
@@ -29,6 +32,7 @@ use crate::raft_trace;
 pub(crate) struct Trial {
     pub(crate) world: World,
     pub(crate) monitor: Monitor,
+    pub(crate) elections: Elections,
     recording: Recording,
     tally: Tally,
     /// Whether each server led after the event before.
@@ -72,7 +76,7 @@ fn run_whole(
     settings: &[Setting],
 ) -> (Trial, Result<(), calm::Failed>) {
     let (mut trial, mut end) = run(seed, options, settings, false);
-    if trial.is_safe() && end.is_ok() && !calm::may_never_repair(&trial.world) {
+    if trial.is_safe() && end.is_ok() && !outsider_prevents_repair(&trial) {
         end = procedures::operate(&mut trial);
     }
     (trial, end)
@@ -117,14 +121,20 @@ fn run(
     let followers = Followers::new(seed);
     let incidents = Incidents::new(seed);
     let mut adversary = Adversary::new(options.protocol, clocks, followers, incidents, &mut dice);
+    if let Some(mut subset) = Subset::new(seed) {
+        adversary.specialise(&mut subset);
+    }
     adversary.torment(&mut trial, &mut dice, options.duration);
     trial.prompts_leaders = !trial.world.settings().raft.algorithm.no_op;
     let mut end = Ok(());
-    if trial.is_safe() {
+    // A trace has only the recovery, because none of its rules judges liveness.
+    if trial.is_safe() && !is_traced {
+        end = majority::outlast(&mut trial);
+    }
+    if trial.is_safe() && end.is_ok() {
         end = calm::recover(&mut trial);
     }
-    // The last phase tests liveness, which no rule of a trace judges.
-    if trial.is_safe() && end.is_ok() && !is_traced && !calm::may_never_repair(&trial.world) {
+    if trial.is_safe() && end.is_ok() && !is_traced && !outsider_prevents_repair(&trial) {
         end = endurance::endure(&mut trial, seed);
     }
     (trial, end)
@@ -141,6 +151,7 @@ impl Trial {
             monitor: Monitor::new(&world),
             led: vec![false; world.nodes().len()],
             world,
+            elections: Elections::default(),
             recording: Recording {
                 header,
                 commands: Vec::new(),
@@ -199,7 +210,7 @@ impl Trial {
         }
         self.monitor.after_event(&self.world);
         self.tally.events += 1;
-        self.count_leader();
+        self.note_elections();
         true
     }
 
@@ -214,10 +225,11 @@ impl Trial {
         while self.step(self.world.now()) {}
     }
 
-    fn count_leader(&mut self) {
+    fn note_elections(&mut self) {
         let Some(touched) = self.world.touched() else {
             return;
         };
+        self.elections.note(&self.world, touched.server);
         let leads = self.world.leads(touched.server);
         if self.led.len() <= touched.server.position() {
             self.led.resize(self.world.nodes().len(), false);
@@ -247,6 +259,14 @@ impl Trial {
     pub(crate) fn order(&mut self, line: &str) -> bool {
         let names = Names::for_grammar(self.world.settings().protocol);
         self.command(&parse_command_with(line, &names).expect("the line is well formed"))
+    }
+
+    /// Whether a condition of the language holds now.
+    pub(crate) fn holds(&self, condition: &str) -> bool {
+        let names = Names::for_grammar(self.world.settings().protocol);
+        let step = parse_line_with(&format!("expect {condition}"), 1, &names);
+        let step = step.expect("the condition is well formed");
+        matches!(step, Some(Step::Expect(condition)) if holds(&condition, &self.world))
     }
 
     pub(crate) fn outcome(mut self, seed: u64, failed: Option<calm::Failed>) -> Outcome {
@@ -295,7 +315,7 @@ impl Trial {
                 seed,
                 property: "liveness".to_owned(),
                 time: self.world.now(),
-                what: failed.what.clone(),
+                what: format!("{}, but {}", failed.premise, failed.what),
                 script: self.script(Some(*failed.demand)),
             }),
             (None, None) => None,

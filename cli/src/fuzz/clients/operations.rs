@@ -7,6 +7,7 @@ use quorumscope_core::zookeeper::{
 };
 
 use crate::fuzz::dice::Dice;
+use crate::fuzz::subset::Subset;
 
 /// Few paths, so that clients get in each other's way.
 const PATHS: [&str; 5] = ["/a", "/b", "/a/x", "/a/y", "/b/z"];
@@ -28,30 +29,47 @@ enum Kind {
 /// what is wrong.
 const READER: char = 'C';
 
-/// The next operation of a client.
-pub(crate) fn operation(client: ClientId, dice: &mut Dice) -> Operation {
-    if ClientId::from_letter(READER) == Some(client) && dice.percent(90) {
-        return read(dice);
+const KINDS: [(u64, Kind); 8] = [
+    (56, Kind::Write),
+    (6, Kind::Multi),
+    (21, Kind::Read),
+    (4, Kind::Sync),
+    (4, Kind::Watch),
+    (3, Kind::Access),
+    (3, Kind::Survey),
+    (3, Kind::Ensemble),
+];
+
+/// The kinds of operations that the clients of a run ask for, with their weights.
+pub(crate) struct Operations(Vec<(u64, Kind)>);
+
+impl Operations {
+    pub(crate) fn all() -> Self {
+        Self(KINDS.to_vec())
     }
-    let kinds = [
-        (56, Kind::Write),
-        (6, Kind::Multi),
-        (21, Kind::Read),
-        (4, Kind::Sync),
-        (4, Kind::Watch),
-        (3, Kind::Access),
-        (3, Kind::Survey),
-        (3, Kind::Ensemble),
-    ];
-    match dice.weighted(&kinds) {
-        Kind::Write => write(dice),
-        Kind::Multi => Operation::Multi((0..=dice.below(3)).map(|_| write(dice)).collect()),
-        Kind::Read => read(dice),
-        Kind::Sync => Operation::Sync { path: path(dice) },
-        Kind::Watch => watch(dice),
-        Kind::Access => access(dice),
-        Kind::Survey => survey(dice),
-        Kind::Ensemble => ensemble(dice),
+
+    /// A few kinds. Writes and reads are always among them, or the others would have nothing to show.
+    pub(crate) fn some(subset: &mut Subset) -> Self {
+        let mut kinds = subset.of(&KINDS);
+        kinds.extend([(2, Kind::Write), (1, Kind::Read)]);
+        Self(kinds)
+    }
+
+    /// The next operation of a client.
+    pub(crate) fn draw(&self, client: ClientId, dice: &mut Dice) -> Operation {
+        if ClientId::from_letter(READER) == Some(client) && dice.percent(90) {
+            return read(dice);
+        }
+        match dice.weighted(&self.0) {
+            Kind::Write => write(dice),
+            Kind::Multi => Operation::Multi((0..=dice.below(3)).map(|_| write(dice)).collect()),
+            Kind::Read => read(dice),
+            Kind::Sync => Operation::Sync { path: path(dice) },
+            Kind::Watch => watch(dice),
+            Kind::Access => access(dice),
+            Kind::Survey => survey(dice),
+            Kind::Ensemble => ensemble(dice),
+        }
     }
 }
 

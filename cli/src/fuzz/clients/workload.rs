@@ -5,7 +5,7 @@ use quorumscope_core::script::{ClientAction, Command};
 use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
 
-use super::operations::operation;
+use super::operations::Operations;
 use crate::fuzz::dice::Dice;
 
 /// How many clients there are.
@@ -21,7 +21,7 @@ enum Act {
 }
 
 /// The next thing that a client does.
-pub(crate) fn act(world: &World, dice: &mut Dice) -> Command {
+pub(crate) fn act(world: &World, operations: &Operations, dice: &mut Dice) -> Command {
     let client = ClientId::from_position(dice.below(CLIENTS) as usize)
         .expect("there are more letters than clients");
     let servers = u64::from(world.servers());
@@ -34,7 +34,7 @@ pub(crate) fn act(world: &World, dice: &mut Dice) -> Command {
         (2, Act::Kill),
     ];
     let action = match dice.weighted(&acts) {
-        Act::Request => ClientAction::Request(operation(client, dice)),
+        Act::Request => ClientAction::Request(operations.draw(client, dice)),
         Act::Open => ClientAction::Open {
             server: dice.percent(50).then_some(server),
             timeout: dice

@@ -1,10 +1,10 @@
 //! The adversary, which injects faults into the cluster. Some faults come at random. Others come at the worst moment:
 //! before a server's write reaches its disk, or just after a leader is elected, appends or commits. Every fault ends
-//! after a while.
+//! after a while, unless the adversary's time is up first.
 
 use quorumscope_core::ids::{Endpoint, MessageId, ServerId};
 use quorumscope_core::script::{
-    Command, Disk, EndpointRef, Offset, Percent, Quality, ServerRef, Timers,
+    Command, Disk, EndpointRef, Offset, Percent, Quality, ServerRef, Span, Timers,
 };
 use quorumscope_core::server::Protocol;
 use quorumscope_core::sim::World;
@@ -12,17 +12,21 @@ use quorumscope_core::spec::Ability;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::leader_of;
 
-use super::incidents::Incidents;
+use super::handshakes::Handshakes;
+use super::incidents::{Incidents, any_server};
 use super::learners;
 use super::membership;
 use super::operators;
 use super::promises;
 use super::returner;
+use super::stragglers::Stragglers;
 use super::usurper;
+use crate::fuzz::clients::operations::Operations;
 use crate::fuzz::clients::recipes::Followers;
 use crate::fuzz::clients::workload;
 use crate::fuzz::dice::Dice;
 use crate::fuzz::plan::Clocks;
+use crate::fuzz::subset::Subset;
 use crate::fuzz::trial::Trial;
 
 /// What an adversary remembers of a server, to see what its last event was.
@@ -56,6 +60,10 @@ pub(crate) struct Adversary {
     /// How often, of a thousand, it strikes a learner of Zab at each step by which that takes over
     /// a leader's epoch and history.
     at_learners: u64,
+    faults: Vec<(u64, Fault)>,
+    operations: Operations,
+    handshakes: Handshakes,
+    stragglers: Stragglers,
     clocks: Clocks,
     followers: Followers,
     incidents: Incidents,
@@ -92,6 +100,9 @@ enum Fault {
     AlignTimers,
     Message,
     Order,
+    CutTowardsClient,
+    IsolateClient,
+    SlowNetwork,
 }
 
 const FAULTS: [(u64, Fault); 16] = [
@@ -113,6 +124,13 @@ const FAULTS: [(u64, Fault); 16] = [
     (14, Fault::Order),
 ];
 
+/// The faults that only a [`Subset`] has. They hold up all work for long, so they would starve a run with many others.
+const HEAVY_FAULTS: [(u64, Fault); 3] = [
+    (1, Fault::CutTowardsClient),
+    (1, Fault::IsolateClient),
+    (1, Fault::SlowNetwork),
+];
+
 impl Adversary {
     /// Most runs are so bad that hardly anything is ever decided; the others leave clients the time
     /// to be told something that might be wrong.
@@ -130,6 +148,10 @@ impl Adversary {
             (dice.span(20_000, 1_500_000), dice.span(8_000, 400_000))
         };
         Self {
+            faults: FAULTS.to_vec(),
+            operations: Operations::all(),
+            handshakes: Handshakes::default(),
+            stragglers: Stragglers::default(),
             clocks,
             followers,
             incidents,
@@ -162,6 +184,15 @@ impl Adversary {
         }
     }
 
+    /// Uses only a few kinds of faults and operations. Some of these runs have faults of many seconds.
+    pub(crate) fn specialise(&mut self, subset: &mut Subset) {
+        self.faults = subset.of(&[&FAULTS[..], &HEAVY_FAULTS].concat());
+        self.operations = Operations::some(subset);
+        self.handshakes = Handshakes::new(subset.one(&[0, 0, 15, 40]));
+        self.stragglers = Stragglers::new(subset.one(&[0, 0, 5, 20]));
+        self.fault_length *= subset.one(&[1, 1, 8]);
+    }
+
     /// Does its worst for so long, or until an invariant is violated.
     pub(crate) fn torment(&mut self, trial: &mut Trial, dice: &mut Dice, duration: Duration) {
         let end = trial.world.now() + duration;
@@ -179,6 +210,9 @@ impl Adversary {
             let next = planned.min(next_fault).min(next_deed);
             if trial.event(next.min(self.incidents.due()).min(end)) {
                 self.react(&trial.world, dice);
+                for (at, command) in self.handshakes.strike(&trial.world, dice) {
+                    self.plan(at, command);
+                }
                 continue;
             }
             let now = trial.world.now();
@@ -188,7 +222,8 @@ impl Adversary {
                 trial.command(&command);
             } else if next_deed <= now {
                 let act = self.followers.act(&trial.world);
-                let act = act.unwrap_or_else(|| workload::act(&trial.world, dice));
+                let act =
+                    act.unwrap_or_else(|| workload::act(&trial.world, &self.operations, dice));
                 trial.command(&act);
                 // While more than one server leads, a client can be told what is over.
                 let gap = if leaders(&trial.world) > 1 {
@@ -233,6 +268,9 @@ impl Adversary {
             self.glimpses.resize(servers, Glimpse::default());
         }
         let before = std::mem::replace(&mut self.glimpses[id.position()], glimpse);
+        for (at, command) in self.stragglers.strike(world, id, dice) {
+            self.plan(at, command);
+        }
         if world.now() < self.peace_until {
             let mut plan = returner::strike(world, id, dice);
             plan.extend(promises::tempt(world, id));
@@ -400,7 +438,7 @@ impl Adversary {
         let server = ServerRef::from(id);
         let (from, to) = (server_end(id), any_end(&trial.world, dice));
         let traits = trial.world.settings().protocol.traits();
-        let (fault, remedy) = match dice.weighted(&FAULTS) {
+        let (fault, remedy) = match dice.weighted(&self.faults) {
             Fault::TimeOut | Fault::AlignTimers if !traits.election_timers => {
                 let leader = leader_of(&trial.world);
                 let plan = leader.map(|leader| returner::plan(&trial.world, leader, now, dice));
@@ -413,10 +451,12 @@ impl Adversary {
             ),
             Fault::CutOneWay => link_fault(to, from, false),
             Fault::Cut => link_fault(from, to, true),
-            Fault::Isolate => (
-                Command::Isolate { endpoint: from },
-                Some(Command::HealEndpoint { endpoint: from }),
-            ),
+            Fault::Isolate => isolation(from),
+            Fault::CutTowardsClient => {
+                link_fault(from, any_client(&trial.world, dice).unwrap_or(to), false)
+            }
+            Fault::IsolateClient => isolation(any_client(&trial.world, dice).unwrap_or(from)),
+            Fault::SlowNetwork => slow_network(dice),
             Fault::Partition => match partition(&trial.world, dice) {
                 Some(groups) => (Command::Partition { groups }, Some(Command::HealAll)),
                 None => return,
@@ -437,24 +477,7 @@ impl Adversary {
                 let by = dice.below(1_000_001) as i64 - 500_000;
                 (clock(server, Some(Offset::from_micros(by)), None), None)
             }
-            Fault::BadLink => {
-                let to = any_server(&trial.world, dice).into();
-                let bad = |quality| Command::Link {
-                    from: server,
-                    to,
-                    both: true,
-                    quality,
-                };
-                let loss = Some(Percent::from_ppm(dice.below(600_000) as u32));
-                let duplicate = Some(Percent::from_ppm(dice.below(400_000) as u32));
-                let quality = Quality {
-                    loss,
-                    duplicate,
-                    reorder: duplicate,
-                    ..Quality::default()
-                };
-                (bad(quality), Some(bad(Quality::default())))
-            }
+            Fault::BadLink => bad_link(server, any_server(&trial.world, dice).into(), dice),
             Fault::TimeOut => (Command::TimeOut { server }, None),
             Fault::AlignTimers => (Command::Timers(Timers::Align), None),
             Fault::Order => {
@@ -487,10 +510,6 @@ pub(crate) fn server_end(server: ServerId) -> EndpointRef {
     EndpointRef::Server(server.into())
 }
 
-fn any_server(world: &World, dice: &mut Dice) -> ServerId {
-    ServerId::new(1 + dice.below(world.servers().into()) as u16)
-}
-
 /// A server, or sometimes a client.
 fn any_end(world: &World, dice: &mut Dice) -> EndpointRef {
     let server = server_end(any_server(world, dice));
@@ -499,6 +518,48 @@ fn any_end(world: &World, dice: &mut Dice) -> EndpointRef {
         return server;
     }
     Endpoint::Client(dice.one(&clients)).into()
+}
+
+fn any_client(world: &World, dice: &mut Dice) -> Option<EndpointRef> {
+    let clients: Vec<_> = world.clients().map(|(id, _)| id).collect();
+    (!clients.is_empty()).then(|| Endpoint::Client(dice.one(&clients)).into())
+}
+
+fn isolation(endpoint: EndpointRef) -> (Command, Option<Command>) {
+    let remedy = Command::HealEndpoint { endpoint };
+    (Command::Isolate { endpoint }, Some(remedy))
+}
+
+/// A round trip takes about as long as an election timeout.
+fn slow_network(dice: &mut Dice) -> (Command, Option<Command>) {
+    let least = Duration::from_millis(40 + dice.below(60));
+    let quality = Quality {
+        latency: Some(Span::new(least, least + Duration::from_millis(10))),
+        ..Quality::default()
+    };
+    let remedy = Command::Network {
+        quality: Quality::default(),
+    };
+    (Command::Network { quality }, Some(remedy))
+}
+
+/// A link between two servers loses, doubles and reorders many messages.
+fn bad_link(from: ServerRef, to: ServerRef, dice: &mut Dice) -> (Command, Option<Command>) {
+    let link = |quality| Command::Link {
+        from,
+        to,
+        both: true,
+        quality,
+    };
+    let loss = Some(Percent::from_ppm(dice.below(600_000) as u32));
+    let duplicate = Some(Percent::from_ppm(dice.below(400_000) as u32));
+    let quality = Quality {
+        loss,
+        duplicate,
+        reorder: duplicate,
+        ..Quality::default()
+    };
+    (link(quality), Some(link(Quality::default())))
 }
 
 fn link_fault(from: EndpointRef, to: EndpointRef, both: bool) -> (Command, Option<Command>) {

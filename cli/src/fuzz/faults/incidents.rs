@@ -11,7 +11,7 @@ use quorumscope_core::time::{Duration, Time};
 use crate::fuzz::dice::{Beside, Dice};
 
 /// A client that only goes on with the sessions of others. Those have letters up to G.
-const SUCCESSOR: &str = "H";
+pub(crate) const SUCCESSOR: &str = "H";
 
 /// The incidents of a run, with dice of their own: runs without them are what they would be if there were
 /// none at all.
@@ -106,7 +106,7 @@ impl Incidents {
 }
 
 /// The commands of a script whose times count from `now`.
-fn commands(now: Time, script: &str) -> Vec<(Time, Command)> {
+pub(super) fn commands(now: Time, script: &str) -> Vec<(Time, Command)> {
     let command = |line: &str| {
         let step = parse_line(line, 1).expect("the line is well formed");
         match step? {
@@ -117,7 +117,7 @@ fn commands(now: Time, script: &str) -> Vec<(Time, Command)> {
     script.lines().filter_map(command).collect()
 }
 
-fn any_server(world: &World, dice: &mut Dice) -> ServerId {
+pub(super) fn any_server(world: &World, dice: &mut Dice) -> ServerId {
     ServerId::new(1 + dice.below(world.servers().into()) as u16)
 }
 
@@ -127,7 +127,7 @@ fn others(world: &World, server: ServerId) -> Vec<ServerId> {
     servers.filter(|id| *id != server).collect()
 }
 
-fn list(servers: &[ServerId]) -> String {
+pub(crate) fn list(servers: &[ServerId]) -> String {
     let names: Vec<String> = servers.iter().map(ServerId::to_string).collect();
     names.join(" ")
 }

@@ -4,13 +4,15 @@
 use quorumscope_core::ids::{ClientId, ServerId};
 use quorumscope_core::raft::Transition;
 use quorumscope_core::script::{
-    ClientAction, Command, Condition, Disk, Names, Percent, Quality, Step, holds, parse_line_with,
+    ClientAction, Command, Condition, Disk, Names, Patience, Percent, Quality, Step, holds,
+    parse_line_with,
 };
 use quorumscope_core::sim::World;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::leader_of;
 
+use super::excuses::outsider_prevents_repair;
 use crate::fuzz::trial::Trial;
 
 /// How long each part of recovery may take in simulated time: many election timeouts, so that an
@@ -18,6 +20,9 @@ use crate::fuzz::trial::Trial;
 pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
 /// How long old sessions may take to expire.
 const MOST_SETTLING: Duration = Duration::from_secs(60);
+
+/// `link` and `network` bring back the header's unreliability, unless they end with this.
+pub(crate) const RELIABLE: &str = "loss 0% duplicate 0% reorder 0%";
 
 /// What must come about before a client comes.
 pub(crate) const ALIVE: &str = "leader and caught up";
@@ -27,13 +32,26 @@ pub(crate) const SERVED: &str = "client Z idle and client Z answered ok";
 
 /// How often a client asks again after it lost its connection or its session: a late election may
 /// cost it one or two, and so may a leader that has many expired sessions to end first.
-const ATTEMPTS: u32 = 4;
+pub(super) const ATTEMPTS: u32 = 4;
 
 /// A cluster that did not come back to life.
 pub(crate) struct Failed {
+    /// Why the cluster should have worked, as a clause.
+    pub(crate) premise: String,
+    /// What did not come about, as a clause.
     pub(crate) what: String,
     /// The step of a script that fails where this did.
     pub(crate) demand: Box<Step>,
+}
+
+impl Failed {
+    pub(super) fn new(what: String, demand: Step) -> Self {
+        Self {
+            premise: "faults have ended".to_owned(),
+            what,
+            demand: Box::new(demand),
+        }
+    }
 }
 
 /// Ends all faults and waits until the cluster lives. What did not come about is the error.
@@ -41,7 +59,7 @@ pub(crate) fn recover(trial: &mut Trial) -> Result<(), Failed> {
     end_faults(trial);
     for step in [gather, catch_up] {
         if step(trial).is_err() {
-            if may_never_repair(&trial.world) {
+            if outsider_prevents_repair(trial) {
                 return Ok(());
             }
             dismiss_clients(trial);
@@ -70,17 +88,6 @@ pub(crate) fn recover(trial: &mut Trial) -> Result<(), Failed> {
     // A client's old request has removed a server since. That server may depose every leader (dissertation §4.2.3).
     gather(trial)?;
     serve(trial, &visit)
-}
-
-/// Whether Figure 2 of the Raft paper can keep the cluster from recovering. Without check-quorum, a server outside the
-/// leader's configuration deposes every leader (dissertation §4.2.3). Each new leader then walks back from its last entry.
-pub(crate) fn may_never_repair(world: &World) -> bool {
-    let (raft, servers) = (world.settings().raft, world.servers());
-    let mut configurations =
-        (1..=servers).filter_map(|id| world.configuration_of(ServerId::new(id)));
-    !raft.algorithm.fast_backtracking
-        && !raft.check_quorum
-        && configurations.any(|known| known.voters().len() < usize::from(servers))
 }
 
 /// Waits for a leader that every server has caught up with. With one entry a message, that can take longer than
@@ -314,13 +321,13 @@ pub(crate) fn wait_until(trial: &mut Trial, what: &str, patience: Duration) -> R
         return Ok(());
     };
     let deadline = trial.world.now() + patience;
-    while trial.is_safe() && !holds(condition, &trial.world) {
-        if !trial.event(deadline) {
-            return Err(Failed {
-                what: missing(condition, patience, trial),
-                demand: Box::new(demand),
-            });
+    let mut judge = Patience::default();
+    while trial.is_safe() && !judge.holds(condition, &trial.world) {
+        if trial.world.now() >= deadline {
+            return Err(Failed::new(missing(condition, patience, trial), demand));
         }
+        let ripe = judge.ripens(condition, trial.world.now());
+        trial.event(ripe.map_or(deadline, |ripe| ripe.min(deadline)));
     }
     Ok(())
 }
@@ -337,10 +344,11 @@ fn missing(condition: &Condition, patience: Duration, trial: &Trial) -> String {
         .map(|part| format!("\"{part}\""))
         .collect();
     let missing = missing.join(" and ");
-    format!("faults have ended, but waiting for {missing} timed out after {patience}")
+    format!("waiting for {missing} timed out after {patience}")
 }
 
-pub(crate) fn end_faults(trial: &mut Trial) {
+/// Makes every link that is not cut reliable, and releases the held messages.
+pub(crate) fn steady_network(trial: &mut Trial) {
     let network = Command::Network {
         quality: Quality {
             loss: Some(Percent::NONE),
@@ -349,7 +357,6 @@ pub(crate) fn end_faults(trial: &mut Trial) {
             ..Quality::default()
         },
     };
-    trial.command(&Command::HealAll);
     trial.command(&network);
     let held: Vec<_> = trial
         .world
@@ -361,6 +368,11 @@ pub(crate) fn end_faults(trial: &mut Trial) {
     for message in held {
         trial.command(&Command::Release { message });
     }
+}
+
+pub(crate) fn end_faults(trial: &mut Trial) {
+    trial.command(&Command::HealAll);
+    steady_network(trial);
     for number in 1..=trial.world.servers() {
         let server = ServerId::new(number);
         trial.command(&Command::Disk {

@@ -36,16 +36,20 @@ pub(crate) fn demand(trial: &mut Trial, lines: &[String]) -> Result<(), Failed> 
             Step::Expect(condition) => {
                 pass_on_record(trial, Duration::ZERO);
                 if !holds(&condition, &trial.world) {
-                    return Err(Failed {
-                        what: format!("faults have ended, and \"{condition}\" does not hold"),
-                        demand: Box::new(Step::Expect(condition)),
-                    });
+                    let what = format!("\"{condition}\" does not hold");
+                    return Err(Failed::new(what, Step::Expect(condition)));
                 }
             }
             _ => panic!("\"{line}\" cannot be part of a recovery check"),
         }
     }
     Ok(())
+}
+
+/// Waits for a condition, so that the script of a finding begins to wait at the same instant.
+pub(super) fn insist(trial: &mut Trial, what: &str, patience: Duration) -> Result<(), Failed> {
+    pass_on_record(trial, Duration::ZERO);
+    wait_until(trial, what, patience)
 }
 
 /// Lets time pass, and makes the recording pass it, too. A recording has times only on its commands, so without one that

@@ -5,12 +5,16 @@ use quorumscope_core::spec::{Ability, Replication};
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::leader_of;
 
-use super::calm::{self, Failed, PATIENCE, wait_until};
+use super::calm::{self, Failed, PATIENCE, RELIABLE, wait_until};
+use super::demands::insist;
 use crate::fuzz::dice::{Beside, Dice};
 use crate::fuzz::trial::Trial;
 
 /// How long an operator waits for the last messages and writes before it destroys something.
 const PAUSE: Duration = Duration::from_millis(400);
+
+/// How often each client reads while a voter is added.
+const READS: u32 = 30;
 
 #[derive(Clone, Copy)]
 enum Procedure {
@@ -20,6 +24,7 @@ enum Procedure {
     AddDeadServer,
     ShrinkByRestarts,
     RecoverMajority,
+    GrowUnderLoad,
 }
 
 struct Operator<'a> {
@@ -72,6 +77,9 @@ impl Operator<'_> {
         if self.voters.len() > 2 && self.trial.world.settings().protocol.has(Ability::Epochs) {
             possible.push(Procedure::ShrinkByRestarts);
         }
+        if self.trial.world.settings().protocol.runs_raft() {
+            possible.push(Procedure::GrowUnderLoad);
+        }
         let server = self.dice.one(&self.voters);
         match self.dice.one(&possible) {
             Procedure::Replace => {
@@ -80,6 +88,7 @@ impl Operator<'_> {
                 self.settle()?;
                 self.retire(server)
             }
+            Procedure::GrowUnderLoad => self.grow_under_load(server),
             Procedure::Retire => self.retire(server),
             Procedure::ReplaceDisk => {
                 self.order(&["crash", "wipe", "restart"], server);
@@ -114,6 +123,54 @@ impl Operator<'_> {
                 Ok(())
             }
         }
+    }
+
+    /// Adds a voter behind a narrow link, while the voter `distant` is far away and a client keeps reading. As long as
+    /// the leader stays, one request must be enough.
+    fn grow_under_load(&mut self, distant: ServerId) -> Result<(), Failed> {
+        let Some(leader) = leader_of(&self.trial.world) else {
+            return Ok(());
+        };
+        let term_of = |trial: &Trial| trial.world.outline(leader).map(|outline| outline.term);
+        let term = term_of(self.trial);
+        let new = self.add();
+        let latency = 20 + self.dice.below(26);
+        let bandwidth = self.dice.one(&[10, 30, 100]);
+        let (request, read) = if self.trial.world.settings().protocol.has(Ability::Znodes) {
+            (
+                format!("reconfigure {}", self.names()),
+                "get / linearizable",
+            )
+        } else {
+            (format!("client Y member add {new}"), "get operated")
+        };
+        calm::steady_network(self.trial);
+        if distant != leader {
+            self.trial.order(&format!(
+                "link {leader} {distant} latency {latency}ms {RELIABLE}"
+            ));
+        }
+        for line in [
+            format!("link {leader} {new} bandwidth {bandwidth}kB/s {RELIABLE}"),
+            format!("client X open {leader} timeout 2s"),
+            format!("client Y open {leader} timeout 2s"),
+            request,
+        ] {
+            self.trial.order(&line);
+        }
+        for _ in 0..READS {
+            self.trial.order(&format!("client X {read}"));
+            self.trial.order(&format!("client Y {read}"));
+            self.trial.pass(self.dice.span(5_000, 40_000));
+        }
+        self.trial.order("client X close");
+        let outcome = insist(self.trial, &format!("{new} voter"), PATIENCE * 5);
+        if self.trial.world.leads(leader) && term_of(self.trial) == term {
+            outcome?;
+        }
+        self.trial.order("client Y close");
+        calm::steady_network(self.trial);
+        self.change_members()
     }
 
     fn order(&mut self, verbs: &[&str], server: ServerId) {

@@ -1,0 +1,246 @@
+//! The standstills that the real protocols have, too. A run is excused only if it shows the very cause.
+
+use quorumscope_core::ids::{Endpoint, ServerId};
+use quorumscope_core::raft::PreVote;
+use quorumscope_core::server::ServerRole;
+use quorumscope_core::sim::World;
+use quorumscope_core::spec::Ability;
+use quorumscope_core::time::Time;
+
+use super::calm::PATIENCE;
+use crate::fuzz::faults::lasting::Majority;
+use crate::fuzz::trial::Trial;
+
+/// A server that draws the others away so often within [`PATIENCE`] disrupts them. Once or twice is an election.
+const REPEATEDLY: usize = 5;
+
+/// The record of which servers have drawn others into their elections.
+#[derive(Default)]
+pub(crate) struct Elections {
+    seen: Vec<Seen>,
+    draws: Vec<Draw>,
+}
+
+/// What a server was like after its last event.
+#[derive(Clone, Copy, Default)]
+struct Seen {
+    term: u64,
+    leader: Option<ServerId>,
+    /// The server whose campaign has brought it into its term, perhaps through others.
+    origin: Option<ServerId>,
+}
+
+/// `follower` has adopted a term that `candidate` began, or under Zab has elected `candidate`.
+struct Draw {
+    at: Time,
+    candidate: ServerId,
+    follower: ServerId,
+    /// Whether the candidate was no voter in the follower's configuration.
+    is_outsider: bool,
+}
+
+impl Elections {
+    /// Takes note of what an event has done to `server`.
+    pub(crate) fn note(&mut self, world: &World, server: ServerId) {
+        let Some(outline) = world.outline(server) else {
+            return;
+        };
+        self.seen.resize(world.nodes().len(), Seen::default());
+        let before = self.seen[server.position()];
+        let has_risen = before.term < outline.term;
+        let origin = match world.arrived().map(|message| message.from) {
+            _ if !has_risen => before.origin,
+            Some(Endpoint::Server(sender)) if outline.role == ServerRole::Follower => {
+                self.seen[sender.position()].origin
+            }
+            _ => Some(server),
+        };
+        self.seen[server.position()] = Seen {
+            term: outline.term,
+            leader: outline.leader,
+            origin,
+        };
+        let candidate = if world.settings().protocol.has(Ability::Epochs) {
+            outline.leader.filter(|_| outline.leader != before.leader)
+        } else {
+            origin.filter(|_| has_risen)
+        };
+        if let Some(candidate) = candidate.filter(|candidate| *candidate != server) {
+            let members = world.configuration_of(server);
+            self.draws.push(Draw {
+                at: world.now(),
+                candidate,
+                follower: server,
+                is_outsider: members.is_some_and(|members| !members.is_voter(candidate)),
+            });
+        }
+    }
+
+    /// Whether some one server has lately been drawn away again and again, by draws that count.
+    fn are_repeated(&self, now: Time, counts: impl Fn(&Draw) -> bool) -> bool {
+        let recent = self.draws.iter().rev();
+        let recent = recent.take_while(|draw| now.since(draw.at) <= PATIENCE);
+        let mut times = vec![0; self.seen.len()];
+        for draw in recent.filter(|draw| counts(draw)) {
+            times[draw.follower.position()] += 1;
+        }
+        times.iter().any(|times| *times >= REPEATEDLY)
+    }
+}
+
+/// Whether Figure 2 of the Raft paper keeps the cluster from recovering. Without check-quorum, a server outside the
+/// configuration deposes every leader (dissertation §4.2.3). Each new leader then walks back from its last entry.
+pub(crate) fn outsider_prevents_repair(trial: &Trial) -> bool {
+    let raft = trial.world.settings().raft;
+    !raft.algorithm.fast_backtracking
+        && !raft.check_quorum
+        && (trial.elections).are_repeated(trial.world.now(), |draw| draw.is_outsider)
+}
+
+/// Whether a known weakness of the protocol keeps a sound majority from working.
+pub(crate) fn stalls_in_reality(trial: &Trial, majority: &Majority) -> bool {
+    let world = &trial.world;
+    let is_disrupted = if world.settings().protocol.has(Ability::Epochs) {
+        keeps_electing_unreachable_server(trial, majority) || waits_for_observer(world)
+    } else {
+        keeps_being_deposed(trial, majority)
+    };
+    is_disrupted || follows_powerless_leader(world, majority)
+}
+
+/// Under Raft: a faulty or removed server keeps raising the term. Voters must be loyal to their leader (dissertation
+/// §4.2.3), and candidates must ask for pre-votes (§9.6), to prevent that.
+fn keeps_being_deposed(trial: &Trial, majority: &Majority) -> bool {
+    let raft = trial.world.settings().raft;
+    let is_guarded = match raft.pre_vote {
+        PreVote::Off => false,
+        PreVote::On => raft.check_quorum,
+        PreVote::Strict => true,
+    };
+    let disrupts = |draw: &Draw| {
+        majority.sound.contains(&draw.follower)
+            && (draw.is_outsider || !majority.sound.contains(&draw.candidate))
+    };
+    !is_guarded && trial.elections.are_repeated(trial.world.now(), disrupts)
+}
+
+/// Under Zab: every server adopts the best vote that it hears, even if that candidate reaches no quorum
+/// (`FastLeaderElection.totalOrderPredicate`; `claim-connected-majority-can-lack-a-leader.scope`).
+fn keeps_electing_unreachable_server(trial: &Trial, majority: &Majority) -> bool {
+    let world = &trial.world;
+    let misleads = |draw: &Draw| {
+        majority.sound.contains(&draw.follower)
+            && !majority.sound.contains(&draw.candidate)
+            && !reaches_majority(world, draw.candidate, |voter| {
+                voter == draw.candidate || has_room(world, voter)
+            })
+    };
+    trial.elections.are_repeated(world.now(), misleads)
+}
+
+/// Under Zab: a leader needs the acknowledgement of a server that still observes, and counts its pings meanwhile
+/// (`Leader.lead`; `zab-observer-swap-stops-commits.scope`).
+fn waits_for_observer(world: &World) -> bool {
+    let replicas = world.nodes().iter().filter_map(|node| node.server()?.zab());
+    let mut leaders = replicas.filter(|replica| world.leads(replica.id()));
+    leaders.any(|leader| {
+        let members = leader.membership();
+        let mut observers = members.active.observers();
+        observers.any(|observer| members.is_voter(observer))
+    })
+}
+
+/// A faulty leader cannot commit, but a sound server still hears it and so elects no other. Raft without check-quorum
+/// lets such a leader stay (dissertation §6.2). A leader also stays while its majority answers, with full disks or not.
+fn follows_powerless_leader(world: &World, majority: &Majority) -> bool {
+    let outlines = majority.sound.iter().filter_map(|id| world.outline(*id));
+    let mut leaders = outlines.filter_map(|outline| outline.leader);
+    leaders.any(|leader| !majority.sound.contains(&leader) && keeps_office_in_vain(world, leader))
+}
+
+/// Whether a server leads, cannot commit, and has no reason to step down.
+pub(crate) fn keeps_office_in_vain(world: &World, leader: ServerId) -> bool {
+    let settings = world.settings();
+    let checks = !settings.protocol.runs_raft() || settings.raft.check_quorum;
+    world.leads(leader)
+        && is_awake(world, leader)
+        && !reaches_majority(world, leader, |voter| has_room(world, voter))
+        && (!checks || reaches_majority(world, leader, |_| true))
+}
+
+/// Whether `server` exchanges messages with a majority of its voters that are awake and `help`.
+fn reaches_majority(world: &World, server: ServerId, help: impl Fn(ServerId) -> bool) -> bool {
+    let is_cut = |from: ServerId, to: ServerId| world.network().is_cut(from.into(), to.into());
+    let answers = |voter| {
+        is_awake(world, voter) && !is_cut(server, voter) && !is_cut(voter, server) && help(voter)
+    };
+    let members = world.configuration_of(server);
+    members.is_some_and(|members| members.is_majority(answers))
+}
+
+fn is_awake(world: &World, server: ServerId) -> bool {
+    let node = world.node(server);
+    node.is_some_and(|node| node.is_up() && !node.is_paused())
+}
+
+fn has_room(world: &World, server: ServerId) -> bool {
+    let node = world.node(server);
+    node.is_some_and(|node| !node.disk().is_full())
+}
+
+#[cfg(test)]
+mod tests {
+    use quorumscope_core::script::parse;
+
+    use super::*;
+    use crate::fuzz::recovery::demands::demand;
+
+    /// A cluster of three servers with these settings, after these lines.
+    fn after(settings: &str, lines: &str) -> Trial {
+        let header = parse(&format!("servers 3\n{settings}")).unwrap().header;
+        let mut trial = Trial::new(header);
+        let lines: Vec<_> = lines.split("; ").map(str::to_owned).collect();
+        assert!(demand(&mut trial, &lines).is_ok());
+        trial
+    }
+
+    fn is_excused(settings: &str, lines: &str) -> bool {
+        let majority = Majority {
+            sound: vec![ServerId::new(1), ServerId::new(2)],
+            faulty: vec![ServerId::new(3)],
+        };
+        stalls_in_reality(&after(settings, lines), &majority)
+    }
+
+    #[test]
+    fn a_removed_server_is_an_excuse_only_if_it_deposes_leaders() {
+        let removal = "timeout S1; wait 200ms; crash S3; reconfigure S1 S2; wait 200ms";
+        let settings = "set fast-backtracking off";
+        let is_down = after(settings, &format!("{removal}; wait 5s"));
+        assert!(!outsider_prevents_repair(&is_down));
+        let campaigns = after(settings, &format!("{removal}; restart S3; wait 5s"));
+        assert!(outsider_prevents_repair(&campaigns));
+    }
+
+    #[test]
+    fn a_faulty_server_is_an_excuse_only_if_the_others_adopt_its_terms() {
+        let deaf = "timeout S1; wait 200ms; cut S1 -> S3; cut S2 -> S3; wait 5s";
+        assert!(is_excused("", deaf));
+        assert!(!is_excused("set check-quorum on", deaf));
+        assert!(!is_excused(
+            "",
+            "timeout S1; wait 200ms; isolate S3; wait 5s"
+        ));
+    }
+
+    #[test]
+    fn a_leader_without_power_is_an_excuse_only_if_it_need_not_step_down() {
+        let deaf = "timeout S3; wait 200ms; cut S1 -> S3; cut S2 -> S3; wait 50ms";
+        assert!(is_excused("", deaf));
+        assert!(!is_excused("set check-quorum on", deaf));
+        assert!(!is_excused(
+            "",
+            "timeout S3; wait 200ms; cut S1 -> S3; wait 50ms"
+        ));
+    }
+}
