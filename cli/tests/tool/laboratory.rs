@@ -35,10 +35,7 @@ impl Opened {
         thread::spawn(move || {
             sender.send(lines.find_map(|line| Some(line.ok()?.strip_prefix("http://")?.to_owned())))
         });
-        let address = receiver
-            .recv_timeout(Duration::from_secs(60))
-            .ok()
-            .flatten();
+        let address = receiver.recv_timeout(Duration::from_mins(1)).ok().flatten();
         let address = address.unwrap_or_else(|| panic!("{command:?} opens no browser"));
         let (host, parameters) = address.split_once("/laboratory.html").unwrap();
         Self {

@@ -79,22 +79,7 @@ pub(super) fn why(fact: &ZabFact) -> Option<String> {
         },
         ZabFact::NotificationIgnored { reason, .. } => why_ignored(reason),
         ZabFact::VoteResent { .. } => "it has heard nothing".into(),
-        ZabFact::ElectionEnded { vote, how, .. } => match how {
-            ElectionEnd::Agreement => format!(
-                "a quorum voted for {}: the newest history wins, and among equal histories the highest server number",
-                vote.leader
-            ),
-            ElectionEnd::JoinedRound => {
-                format!(
-                    "a quorum has already chosen {} in this election",
-                    vote.leader
-                )
-            }
-            ElectionEnd::JoinedEnsemble => format!("a quorum already follows {}", vote.leader),
-            ElectionEnd::Designated => {
-                format!("the reconfiguration names {} as leader", vote.leader)
-            }
-        },
+        ZabFact::ElectionEnded { vote, how, .. } => why_ended(*vote, *how),
         ZabFact::EpochChosen { highest, .. } => {
             format!("epoch {highest} is the highest that a quorum has accepted")
         }
@@ -149,6 +134,25 @@ pub(super) fn why(fact: &ZabFact) -> Option<String> {
         },
         _ => return None,
     })
+}
+
+fn why_ended(vote: Vote, how: ElectionEnd) -> String {
+    match how {
+        ElectionEnd::Agreement => format!(
+            "a quorum voted for {}: the newest history wins, and among equal histories the highest server number",
+            vote.leader
+        ),
+        ElectionEnd::JoinedRound => {
+            format!(
+                "a quorum has already chosen {} in this election",
+                vote.leader
+            )
+        }
+        ElectionEnd::JoinedEnsemble => format!("a quorum already follows {}", vote.leader),
+        ElectionEnd::Designated => {
+            format!("the reconfiguration names {} as leader", vote.leader)
+        }
+    }
 }
 
 fn why_ignored(reason: &IgnoreReason) -> String {

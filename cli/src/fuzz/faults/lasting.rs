@@ -190,7 +190,9 @@ fn configurations(world: &World, node: &Node) -> Vec<Configuration> {
     if world.settings().protocol.has(Ability::Epochs) {
         let running = node.server().and_then(|server| server.zab());
         let stored = node.disk().image().zab().map(|image| &image.membership);
-        let membership = running.map(|replica| replica.membership()).or(stored);
+        let membership = running
+            .map(quorumscope_core::zab::Replica::membership)
+            .or(stored);
         let pending = membership.and_then(|membership| membership.pending());
         known.extend(pending.map(|next| {
             Configuration::new(next.voters().map(|(voter, _)| voter), next.observers())

@@ -137,7 +137,7 @@ impl SessionTimeouts {
     fn timeout_of(&self, world: &World, contact: &Contact) -> Duration {
         let runs_raft = world.settings().protocol.runs_raft();
         let mut timeout = contact.timeout;
-        for ((session, server), shortest) in self.shortest.iter() {
+        for ((session, server), shortest) in &self.shortest {
             if *session == contact.session && (!runs_raft || *server == contact.server) {
                 timeout = timeout.min(*shortest);
             }

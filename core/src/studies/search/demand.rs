@@ -65,7 +65,7 @@ impl Demand {
         let world = attempt.world();
         let exists = |end: Endpoint| match end {
             Endpoint::Server(server) => world.node(server).is_some(),
-            _ => true,
+            Endpoint::Client(_) => true,
         };
         let cuts = self.cuts.iter().copied();
         let cuts = cuts.filter(|(from, to)| exists(*from) && exists(*to));

@@ -103,7 +103,7 @@ impl Server {
         if self.reports.0.failing.is_empty() || self.reports_to() != Some(sender) {
             return;
         }
-        for (session, failures) in std::mem::take(&mut self.reports.0.failing).iter() {
+        for (session, failures) in &std::mem::take(&mut self.reports.0.failing) {
             let Some(timeout) = self.protocol.session_timeout(*session, self.id()) else {
                 continue;
             };
