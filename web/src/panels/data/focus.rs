@@ -111,14 +111,25 @@ pub(super) fn place_bar(panel: &Element) -> Option<()> {
     let column = bar.parent_element()?;
     let list = find(&column, ".tree").unwrap_or_else(|| column.clone());
     let [frame, column, list, own] = [&bar.offset_parent()?, &column, &list, &bar].map(window_rect);
+    let path = node
+        .as_ref()
+        .and_then(|node| node.get_attribute("data-target"));
+    let is_new = bar.get_attribute("data-for") != path;
+    let _ = bar.set_attribute("data-for", &path.unwrap_or_default());
     let node = node.map(|node| window_rect(&node));
     let node = node.filter(|node| node.bottom() > list.top() && node.top() < list.bottom());
     // On a phone, the list scrolls behind the dock.
-    let dock = find(&panel.closest(".qs").ok()??, ".dock")?;
-    let bottom = column.bottom().min(window_rect(&dock).top());
+    let page = panel.closest(".qs").ok()??;
+    let dock = window_rect(&find(&page, ".dock")?);
     let style = node.map_or("visibility:hidden".to_owned(), |node| {
-        let fits_below = node.bottom() + own.height() <= bottom;
-        let top = if fits_below {
+        let bottom = node.bottom() + own.height();
+        let behind_dock = bottom - dock.top();
+        // Above one of the first nodes, the bar would cover the controls of another panel, so the page scrolls instead.
+        let fits_above = node.top() - own.height() >= column.top();
+        let top = if bottom <= column.bottom() && (behind_dock <= 0.0 || !fits_above) {
+            if is_new && behind_dock > 0.0 {
+                page.set_scroll_top(page.scroll_top() + behind_dock.ceil() as i32);
+            }
             node.bottom()
         } else {
             node.top() - own.height()
