@@ -107,9 +107,13 @@ impl Server {
             let Some(timeout) = self.protocol.session_timeout(*session, self.id()) else {
                 continue;
             };
-            if failures.latest.since(failures.first) < timeout.fraction(1, PARTS_OF_TIMEOUT) {
+            let failed_for = failures.latest.since(failures.first);
+            // A client that was sent away may find no other server, so a report after a short cut can still save its session.
+            if failed_for < timeout {
                 self.reports.0.failing.insert(*session, *failures);
                 self.reports.0.due.insert(*session);
+            }
+            if failed_for < timeout.fraction(1, PARTS_OF_TIMEOUT) {
                 continue;
             }
             let serving: Vec<ConnectionId> = self.serving.of(*session).collect();
