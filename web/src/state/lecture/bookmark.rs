@@ -47,6 +47,10 @@ impl Bookmark {
         serde_json::to_string(self).expect("a bookmark holds only texts, numbers and lists")
     }
 
+    #[cfg_attr(
+        not(feature = "full"),
+        allow(dead_code, reason = "figures keep no runs")
+    )]
     pub(crate) fn read(text: &str) -> Option<Self> {
         serde_json::from_str(text).ok()
     }
