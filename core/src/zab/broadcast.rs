@@ -268,6 +268,13 @@ impl<T: Payload> Replica<T> {
         });
         if let Some(leading) = self.leading_mut() {
             leading.last_committed = zxid;
+            // `ZooKeeper` still asks the former voters about the later proposals. Those voters may now observe or stop, and
+            // a proposal that is made an instant later does not need them, either.
+            if let Some(configuration) = &entry.configuration {
+                for later in &mut leading.outstanding {
+                    later.verifiers = vec![configuration.clone()];
+                }
+            }
         }
         let designated = entry.configuration.clone().map(|configuration| {
             let later = self.leading().map(|leading| {

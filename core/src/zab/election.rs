@@ -173,6 +173,7 @@ impl<T: Payload> Replica<T> {
             return;
         }
         looking.finalizing = true;
+        looking.finalizing_since.0 = turn.now;
         let wait = self.settings.finalize_wait;
         if self.membership.is_voter(self.id()) {
             turn.tell(ZabFact::QuorumForVote {

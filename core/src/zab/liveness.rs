@@ -145,8 +145,35 @@ impl<T: Payload> Replica<T> {
                 return self.look_for_leader(LookingReason::QuorumLost { synced }, turn);
             }
         }
+        if self.is_held_up_by_own_disk(turn.now) && self.is_dispensable() {
+            self.election.awaits_disk.0 = true;
+            return self.give_up_leading(turn);
+        }
         self.send_unsent(turn);
         self.ping(turn);
+    }
+
+    /// Whether the oldest proposal has waited for the leader's own disk for `initLimit`. `ZooKeeper`'s leader exits when
+    /// such a write fails (`SyncRequestProcessor.run`).
+    fn is_held_up_by_own_disk(&mut self, now: Time) -> bool {
+        let (id, limit) = (self.id, self.settings.init_time());
+        let Some(leading) = self.leading_mut() else {
+            return false;
+        };
+        let oldest = leading.outstanding.front();
+        let unstored = oldest.filter(|proposal| !proposal.acks.contains(&id));
+        leading.unstored.0 = unstored.map(|proposal| match leading.unstored.0 {
+            Some((zxid, since)) if zxid == proposal.entry.zxid => (zxid, since),
+            _ => (proposal.entry.zxid, now),
+        });
+        (leading.unstored.0).is_some_and(|(_, since)| now.since(since) >= limit)
+    }
+
+    /// Whether the other voters are a quorum without this server. If not, another leader would only wait for its disk, too.
+    fn is_dispensable(&self) -> bool {
+        let mut others = self.membership.voters();
+        others.remove(&self.id);
+        self.membership.has_all_quorums(&others)
     }
 
     /// The half tick at which a leader drops an up-to-date learner that sends nothing more, or nothing after `heard`.
@@ -211,16 +238,17 @@ impl<T: Payload> Replica<T> {
         match self.leading().map(|leading| leading.stage) {
             None | Some(LeaderStage::Broadcasting) => return,
             Some(LeaderStage::SavingEpoch | LeaderStage::SavingCurrent) => {
-                let mut others = self.membership.voters();
-                others.remove(&self.id);
-                // If no quorum can do without this disk, another leader would only wait for it, too.
-                if !self.membership.has_all_quorums(&others) {
+                if !self.is_dispensable() {
                     return;
                 }
                 self.election.awaits_disk.0 = true;
             }
             Some(_) => {}
         }
+        self.give_up_leading(turn);
+    }
+
+    fn give_up_leading(&mut self, turn: &mut Turn<'_, T>) {
         let phase = self.phase();
         self.notes.step(|| Check::NoQuorumInTime);
         self.look_for_leader(LookingReason::NoQuorumInTime { phase }, turn);

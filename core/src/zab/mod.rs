@@ -170,6 +170,14 @@ impl<T: Payload> Replica<T> {
             Input::Timer(timer) => self.timer_ran_down(timer, turn),
             Input::Stored(token) => self.stored(token, turn),
         }
+        // The epochs follow the configurations to the disk, so no quorum counts on one that a crash would take back.
+        debug_assert!(
+            self.membership == self.disk().membership
+                || self.queued().next().is_some()
+                || self.rules != Rules::default(),
+            "{} goes by a configuration that it has not handed to its disk",
+            self.id
+        );
     }
 
     fn connected(&mut self, peer: ServerId, channel: Channel, turn: &mut Turn<'_, T>) {
@@ -467,18 +475,6 @@ impl<T: Payload> Replica<T> {
         let outstanding = self.leading().map(|leading| &leading.outstanding);
         let proposals = outstanding.into_iter().flatten();
         proposals.map(|proposal| (proposal.entry.zxid, &proposal.acks))
-    }
-
-    /// Whether a leader's next transaction was proposed during a change of members that has ended since. It still needs a
-    /// quorum of the old voters, too.
-    pub(crate) fn needs_former_voters(&self) -> bool {
-        let next = self
-            .leading()
-            .and_then(|leading| leading.outstanding.front());
-        next.is_some_and(|next| {
-            next.verifiers[0].version() < self.membership.active.version()
-                && next.verifiers.len() > 1
-        })
     }
 
     /// A leader's transactions that are not committed yet, in order.

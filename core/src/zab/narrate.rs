@@ -288,6 +288,7 @@ pub(super) fn why_looking(reason: &LookingReason) -> String {
         LookingReason::NoQuorumInTime { phase } => {
             let phase = match phase {
                 super::role::Phase::Synchronisation => "took over its history",
+                super::role::Phase::Broadcast => "stored its proposal",
                 _ => "accepted its epoch",
             };
             format!("no quorum {phase} in time")

@@ -47,6 +47,13 @@ rule! {
 pub(super) fn why(fact: &ZabFact) -> Option<String> {
     Some(match fact {
         ZabFact::ElectionStarted {
+            reason:
+                LookingReason::NoQuorumInTime {
+                    phase: super::Phase::Broadcast,
+                },
+            ..
+        } => "its disk has not stored a proposal in time, and too few followers have".into(),
+        ZabFact::ElectionStarted {
             vote: None,
             reason: LookingReason::NoQuorumInTime { .. },
             ..

@@ -19,8 +19,8 @@ pub(super) fn are_quorums(verifiers: &[Arc<Configuration>], servers: &BTreeSet<S
 }
 
 impl<T: Payload> Replica<T> {
-    /// The configurations whose quorums are needed now: a reconfiguration that is under way, and
-    /// everything after it, needs the old members and the new ones.
+    /// The configurations whose quorums are needed now: while a reconfiguration is under way, every
+    /// decision needs the old members and the new ones.
     pub(crate) fn needed_quorums(&self) -> Vec<Arc<Configuration>> {
         match self.membership.pending() {
             Some(pending) if !self.rules.old_and_new_quorum => vec![pending.clone()],

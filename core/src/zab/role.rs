@@ -64,6 +64,8 @@ pub(super) struct Looking {
     pub(super) announced_at: Unhashed<Time>,
     /// It has a quorum and waits whether a better vote comes.
     pub(super) finalizing: bool,
+    /// When it last began that wait.
+    pub(super) finalizing_since: Unhashed<Time>,
     /// What its leader said that could not be, if that is why it looks.
     pub(super) refused: Option<Refused>,
 }
@@ -173,6 +175,8 @@ pub(super) struct Leading<T: Payload> {
     pub(super) tick: u64,
     /// Half a tick has passed since the last whole one.
     pub(super) half: bool,
+    /// The oldest proposal, if the leader's own disk has not stored it, and when the leader first noticed that.
+    pub(super) unstored: Unhashed<Option<(Zxid, Time)>>,
 }
 
 /// How far a leader has come.

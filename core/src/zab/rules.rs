@@ -92,6 +92,6 @@ rules! {
 
     /// The members before and after may have no server in common.
     old_and_new_quorum OLD_AND_NEW_QUORUM
-    "a reconfiguration, and all after it, is committed by a quorum of the old members and one of the new",
+    "a reconfiguration is committed by a quorum of the old members and one of the new",
     "Shraer et al., Dynamic Reconfiguration of Primary/Backup Clusters, §3; Leader.Proposal";
 }

@@ -12,11 +12,7 @@ use crate::zab::{self, ToLeader};
 
 /// What a leader's next entry needs; nothing while every entry is committed.
 pub(super) fn tell(health: Health<'_>, leader: ServerId) -> Option<Statement> {
-    // The counts below go by the present voters alone.
-    let is_countable = !health
-        .zab(leader)
-        .is_some_and(zab::Replica::needs_former_voters);
-    let entry = next(health, leader).filter(|_| is_countable)?;
+    let entry = next(health, leader)?;
     if is_possible(health, leader) {
         // Its own disk takes no time worth telling, unless it is slow or full.
         let has_confirmed = |voter| {

@@ -143,9 +143,6 @@ impl<'a> Health<'a> {
             && self.raft(leader).is_none_or(|replica| {
                 replica.transfer_target().is_none() && replica.configuration().is_voter(leader)
             })
-            && !self
-                .zab(leader)
-                .is_some_and(crate::zab::Replica::needs_former_voters)
             && self.decide(leader, helps)
     }
 

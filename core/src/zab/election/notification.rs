@@ -11,6 +11,9 @@ use crate::zab::message::Notification;
 use crate::zab::role::Standing;
 use crate::zab::{Check, Replica};
 
+/// After so many times `finalizeWait`, a notification no longer restarts that wait.
+const MOST_FINALIZE_WAITS: u64 = 5;
+
 impl<T: Payload> Replica<T> {
     /// A notification arrives (`FastLeaderElection.Messenger.WorkerReceiver`).
     pub(in crate::zab) fn receive_notification(
@@ -97,7 +100,10 @@ impl<T: Payload> Replica<T> {
             .notes
             .exception(looking.finalizing && !better, || Check::Finalizing)
         {
-            turn.set_timer(Timer::Finalize, finalize_wait);
+            // `ZooKeeper` restarts the wait without a limit, so two servers that keep answering each other never end it.
+            if turn.now.since(looking.finalizing_since.0) < finalize_wait * MOST_FINALIZE_WAITS {
+                turn.set_timer(Timer::Finalize, finalize_wait);
+            }
             return false;
         }
         if looking.finalizing {

@@ -135,7 +135,10 @@ impl<T: Payload> Durable<T> {
             }
             Write::Append { entries } => {
                 let seen = entries.iter().filter_map(|e| e.configuration.as_ref());
-                if let Some(configuration) = seen.last() {
+                // The history of a DIFF follows the newer configuration of NEWLEADER to the disk.
+                if let Some(configuration) = seen.last()
+                    && configuration.version() > self.membership.last_seen.version()
+                {
                     self.membership.last_seen = Arc::clone(configuration);
                 }
                 self.log.append(entries.iter().cloned());

@@ -249,12 +249,31 @@ impl<T: Payload> Replica<T> {
             return false;
         };
         staging.last_queued = entry.zxid;
-        let seen = entry.configuration.clone();
+        // Before NEWLEADER, a reconfiguration may be an old one of the history.
+        let seen = staging.new_leader.clone().zip(entry.configuration.clone());
         staging.staged.push_back(entry);
-        if let Some(configuration) = seen {
-            self.membership.last_seen = configuration;
+        if let Some((announced, proposed)) = seen {
+            if !self.activate_announced(announced, turn) {
+                return false;
+            }
+            self.membership.last_seen = proposed;
+            self.save_membership(turn);
         }
         true
+    }
+
+    /// Activates the configuration of NEWLEADER early, because the leader has proposed a later one, and so has committed
+    /// this one. A server remembers only one pending configuration, and must not skip the quorum of the one in between.
+    /// Returns whether the server still follows its leader.
+    fn activate_announced(
+        &mut self,
+        announced: Arc<Configuration>,
+        turn: &mut Turn<'_, T>,
+    ) -> bool {
+        if let Some(leader) = self.leader() {
+            self.put_in_force(announced, leader, turn);
+        }
+        self.learning().is_some()
     }
 
     /// The commit of the first staged transaction that has none yet. After SNAP and TRUNC and
@@ -312,9 +331,17 @@ impl<T: Payload> Replica<T> {
         let Some(staging) = self.staging_mut() else {
             return;
         };
+        let mut staged = staging.staged.iter().rev();
+        let proposed = staged
+            .find_map(|entry| entry.configuration.clone())
+            .filter(|latest| latest.version() > configuration.version());
+        if proposed.is_some() && !self.activate_announced(configuration.clone(), turn) {
+            return;
+        }
+        let Some(staging) = self.staging_mut() else {
+            return;
+        };
         staging.new_leader = Some(configuration.clone());
-        let mut proposed = staging.staged.iter().rev();
-        let proposed = proposed.find_map(|entry| entry.configuration.clone());
         let (mode, label) = (staging.mode, staging.awaits_body);
         let mut history = Vec::new();
         let committed = staging.committed.len();
