@@ -49,6 +49,9 @@ impl<P: Payload> Replica<P> {
         if self.notes.exception(!may_stand, || Check::NotVoter) {
             return self.stand_aside(turn);
         }
+        if self.awaits_own_vote(turn.now) {
+            return self.reset_election_timer(turn);
+        }
         let reason = match &self.standing {
             Standing::Follower {
                 leader: Some(leader),
@@ -75,6 +78,15 @@ impl<P: Payload> Replica<P> {
         }
     }
 
+    /// Whether a candidate's disk has not stored its term within an election timeout. The candidate has then asked nobody
+    /// yet. If it stood again, its term would run ahead of its disk, and each late reply would depose another leader.
+    pub(super) fn awaits_own_vote(&self, now: Time) -> bool {
+        let (least, _) = self.settings.election_timeout;
+        self.role() == Role::Candidate
+            && self.storage.awaits_hard_state().is_some()
+            && now.since(self.stood_at.0) >= least
+    }
+
     /// "A follower increments its current term and transitions to candidate state. It then votes
     /// for itself and issues `RequestVote` RPCs in parallel to each of the other servers"
     /// (Raft §5.2).
@@ -82,6 +94,7 @@ impl<P: Payload> Replica<P> {
         let term = self.hard.term.next();
         self.notes.step(|| Check::Stand { term });
         self.enter_term(term, Some(self.id));
+        self.stood_at.0 = turn.now;
         let electorate = self.configuration.electorate();
         self.standing = Standing::Candidate {
             ballots: electorate
@@ -441,6 +454,7 @@ impl<P: Payload> Replica<P> {
             });
         }
         self.standing = Standing::Follower { leader };
+        self.stalled_since.0 = None;
         self.transfers.clear();
     }
 

@@ -500,19 +500,24 @@ impl<P: Payload> Replica<P> {
         followers.eq(progress.iter().map(|(id, _)| id))
     }
 
-    /// Sends a removed server one last message, with missing entries and the commit index. Safety
-    /// does not depend on its arrival. However, a server that is unaware of its removal stands for
+    /// Sends a removed server its missing entries and the commit index for a last time. Safety
+    /// does not depend on their arrival. However, a server that is unaware of its removal stands for
     /// election and disrupts the others (dissertation §4.2.3).
     fn bid_farewell(&mut self, position: usize, out: &mut Vec<Output<P>>) {
         let Some(progress) = self.follower(position) else {
             return;
         };
+        // The first message makes up for lost entries. A server that has committed more takes it for a late one, and
+        // ignores it, so the second begins where that server may be.
         let stored = progress.match_index();
-        let entries = self.log.batch(
-            stored.next(),
-            self.settings.max_entries_per_message,
-            self.settings.max_bytes_per_message,
-        );
-        self.send_append_entries(position, stored, entries, out);
+        let told = Some(progress.told_commit()).filter(|told| *told > stored);
+        for prev in [stored].into_iter().chain(told) {
+            let entries = self.log.batch(
+                prev.next(),
+                self.settings.max_entries_per_message,
+                self.settings.max_bytes_per_message,
+            );
+            self.send_append_entries(position, prev, entries, out);
+        }
     }
 }

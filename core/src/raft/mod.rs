@@ -143,8 +143,10 @@ pub struct Replica<P: Payload> {
     election_deadline: Option<Time>,
     election_timeout: Duration,
     storage: Storage,
-    /// As follower: since when it lacks committed entries while its disk confirms nothing.
+    /// Since when its disk has confirmed nothing, while a follower lacks committed entries or a leader has not stored its own.
     stalled_since: Unhashed<Option<Time>>,
+    /// When it last stood for election.
+    stood_at: Unhashed<Time>,
     held: Vec<Held<P>>,
     reads: Reads,
     /// When it last heard from a leader, where voters are loyal.
@@ -214,6 +216,7 @@ impl<P: Payload> Replica<P> {
             election_deadline: None,
             election_timeout: Duration::ZERO,
             stalled_since: Unhashed(None),
+            stood_at: Unhashed(Time::ZERO),
             held: Vec::new(),
             reads: Reads::booted(random),
             // After a restart, the server cannot know whether a leader's lease still relies on it.

@@ -10,6 +10,7 @@ pub(super) mod follower;
 pub(super) mod pacer;
 pub(super) mod progress;
 mod round_trip;
+mod stall;
 
 use std::sync::Arc;
 
@@ -100,6 +101,7 @@ impl<P: Payload> Replica<P> {
             Role::Follower => {}
             Role::PreCandidate | Role::Candidate => self.repeat_vote_requests(turn),
             Role::Leader => {
+                self.note_laggards(turn.now);
                 if !self.steps_down_without_quorum(turn) {
                     self.press_transfer(turn);
                     self.send_heartbeats(turn);

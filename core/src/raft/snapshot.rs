@@ -87,7 +87,11 @@ impl<P: Payload> Replica<P> {
             image,
         });
         let kept = through.number().saturating_sub(self.settings.snapshot_keep);
-        let before = Index::new(kept).max(self.log.base().index);
+        // A follower needs the entries after the snapshot that it is getting. Without them, it would get one snapshot after
+        // another (`EtcdServer.compactRaftLog`).
+        let sent = self.transfers.iter().map(|(_, sent)| sent.last.index);
+        let before = sent.fold(Index::new(kept), Index::min);
+        let before = before.max(self.log.base().index);
         self.base_configuration = self.configuration_to_keep(before);
         self.log.compact(before);
         self.configured_at = self.configured_at.max(before);

@@ -81,7 +81,9 @@ impl<P: Payload> Replica<P> {
     /// The election deadline, if this server will campaign then.
     pub(in crate::raft) fn next_campaign(&self) -> Option<Time> {
         self.election_deadline.filter(|deadline| {
-            self.may_stand() && !(self.settings.lease_reads && self.is_loyal(*deadline))
+            self.may_stand()
+                && !(self.settings.lease_reads && self.is_loyal(*deadline))
+                && !self.awaits_own_vote(*deadline)
         })
     }
 
@@ -108,7 +110,10 @@ impl<P: Payload> Replica<P> {
         let heard = self
             .majority_answered_at(turn.now)
             .max(rounds.confirmed_at());
-        let silence = turn.now.since(heard);
+        // A stalled server answers heartbeats, but leaves the entries unanswered.
+        let silence = turn
+            .now
+            .since(self.blocked_since(turn.now).unwrap_or(heard));
         if silence < least || self.decides_alone() {
             return false;
         }

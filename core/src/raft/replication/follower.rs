@@ -13,10 +13,6 @@ use crate::raft::message::{AppendOutcome, Message};
 use crate::raft::reasons::{AppendRefusal, Conflict};
 use crate::raft::role::Role;
 use crate::raft::{Check, Replica};
-use crate::time::Time;
-
-/// After so many of the least election timeouts without a confirmation, a disk is stuck, and no longer just slow.
-const STALL_TIMEOUTS: u64 = 10;
 
 /// An `AppendEntries`, as it arrived.
 pub(in crate::raft) struct Offer<P> {
@@ -54,10 +50,9 @@ impl<P: Payload> Replica<P> {
                 self.reads.lose_patience(turn.now, self.settings.heartbeat);
             }
             self.save_hard_state(turn.out);
-            let commit = offer.commit;
+            let (leaders_commit, before) = (offer.commit, self.commit_index);
             let outcome = self.take_entries(offer, turn.out);
-            let is_stalled = self.commit_index < commit && !self.storage.is_settled();
-            self.stalled_since.0 = is_stalled.then(|| self.stalled_since.0.unwrap_or(turn.now));
+            self.note_lag(leaders_commit, before, turn.now);
             outcome
         };
         if heartbeat && let AppendOutcome::Accepted { match_index } = &mut outcome {
@@ -76,17 +71,6 @@ impl<P: Payload> Replica<P> {
             outcome,
         };
         self.send_when_durable(awaited, leader, reply, turn.out);
-    }
-
-    /// Whether this follower's disk has long kept it from getting committed entries. A leader sends only so many entries
-    /// ahead of their acknowledgements, so the follower's state stands still although it hears every heartbeat.
-    pub(crate) fn is_stalled(&self, now: Time) -> bool {
-        let limit = self.settings.election_timeout.0 * STALL_TIMEOUTS;
-        let since = self
-            .stalled_since
-            .0
-            .filter(|_| self.role() == Role::Follower);
-        since.is_some_and(|since| now.since(since) >= limit)
     }
 
     /// How far a heartbeat that agrees with the log through `match_index` is answered: as far as the

@@ -32,6 +32,8 @@ pub struct Progress {
     pub(in crate::raft) answered_at: Unhashed<Option<Time>>,
     /// When an answer last brought the follower closer to the leader's log: by an entry, a chunk or a step back.
     pub(in crate::raft) advanced_at: Unhashed<Option<Time>>,
+    /// Since when the follower lacks entries without coming closer, as the leader has noticed with its heartbeats.
+    pub(in crate::raft) behind_since: Unhashed<Option<Time>>,
     pub(in crate::raft) pacer: Pacer,
 }
 
@@ -161,6 +163,7 @@ impl Progress {
             matched_in_round: Unhashed(0),
             answered_at: Unhashed(None),
             advanced_at: Unhashed(None),
+            behind_since: Unhashed(None),
             pacer: Pacer::new(),
         }
     }
@@ -430,6 +433,10 @@ impl Progress {
     pub(super) fn probe_from(&mut self, next: Index) {
         self.next_index = next.max(Index::new(1));
         self.mode = Mode::Probe { waiting: false };
+    }
+
+    pub(in crate::raft) const fn told_commit(&self) -> Index {
+        self.told_commit
     }
 
     /// A message lets the follower take up a commit index of `commit`.

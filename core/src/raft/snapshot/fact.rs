@@ -190,7 +190,7 @@ impl Explain for SnapshotFact {
             Self::ChunkRepeated { to, .. } => format!("{to} has not received it"),
             Self::ChunkOverdue { .. } => "no answer came for a heartbeat interval".into(),
             Self::Abandoned { beats, .. } => {
-                format!("no answer came for {beats} heartbeats")
+                format!("no piece was confirmed for {beats} heartbeats")
             }
             Self::Installed { had, .. } if had.index == Index::ZERO => {
                 "its log was empty, and the leader no longer has the first entries".into()

@@ -418,10 +418,14 @@ impl<P: Payload> Replica<P> {
     fn install(
         &mut self,
         from: ServerId,
-        snapshot: Arc<Snapshot<P>>,
+        mut snapshot: Arc<Snapshot<P>>,
         length: u64,
         out: &mut Vec<Output<P>>,
     ) {
+        // The first members are in no entry, so the early snapshot of a server that was added later lacks them.
+        if snapshot.configuration.voters().is_empty() && self.rules.snapshot_carries_configuration {
+            Arc::make_mut(&mut snapshot).configuration = self.base_configuration.clone();
+        }
         let last = snapshot.last;
         let had = self.log.last_position();
         let token = self

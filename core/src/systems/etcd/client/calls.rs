@@ -61,6 +61,19 @@ impl Purpose {
     }
 }
 
+impl Purpose {
+    /// Locks, renewals and observers repeat their own requests.
+    const fn repeats_itself(&self) -> bool {
+        matches!(self, Self::Renew(_) | Self::Lock(_) | Self::Observe(_))
+    }
+}
+
+impl Call {
+    fn is_sent_write(&self) -> bool {
+        self.sent && self.request.is_write()
+    }
+}
+
 impl Client {
     pub(super) const fn next_call_id(&mut self) -> CallId {
         self.calls_made += 1;
@@ -166,12 +179,15 @@ impl Client {
 
     /// Whether a write is under way. If the client left its server, it would lose the answer.
     pub(super) fn has_sent_write(&self) -> bool {
-        let mut calls = self.calls.values();
-        calls.any(|call| call.sent && call.request.is_write())
+        self.calls.values().any(Call::is_sent_write)
     }
 
     pub(super) fn try_another_server(&mut self, loss: Loss, cx: &mut Context<'_>) {
-        if !self.has_sent_write() && self.link.has_alternative() {
+        // Two locks that repeat their writes in turns would keep the client here for ever.
+        let mut calls = self.calls.values();
+        let awaits_answer =
+            calls.any(|call| call.is_sent_write() && !call.purpose.repeats_itself());
+        if !awaits_answer && self.link.has_alternative() {
             self.fail_over(loss, cx);
         }
     }
@@ -203,18 +219,13 @@ impl Client {
         }
     }
 
-    /// Locks, renewals and observers repeat their own requests.
     fn may_retry(&self, id: CallId, request: &Request, purpose: &Purpose, error: Error) -> bool {
         if !self.is_transient(error) {
             return false;
         }
         // A learner has not passed the request on, so even a write can go to each other server.
         if error == Error::Learner {
-            let repeats_itself = matches!(
-                purpose,
-                Purpose::Renew(_) | Purpose::Lock(_) | Purpose::Observe(_)
-            );
-            return !repeats_itself && usize::from(id.attempt) < self.link.servers();
+            return !purpose.repeats_itself() && usize::from(id.attempt) < self.link.servers();
         }
         matches!(purpose, Purpose::Operation | Purpose::Keep(_))
             && id.attempt < MAX_ATTEMPTS

@@ -70,6 +70,7 @@ pub(crate) enum ServerFact {
     },
     HoldsBack,
     ShutDown,
+    Stalled,
 }
 
 impl Explain for ServerFact {
@@ -77,6 +78,7 @@ impl Explain for ServerFact {
         match self {
             Self::HoldsBack => "does not answer from its own store yet".into(),
             Self::ShutDown => "shuts down its service for clients".into(),
+            Self::Stalled => "closes the connections of its clients".into(),
             Self::Forwarded { leader, request } => {
                 format!("forwards `{}` to {leader}", brief(request))
             }
@@ -174,6 +176,7 @@ impl Explain for ServerFact {
             Self::Forwarded { .. } => "only the leader appends to the log".into(),
             Self::HoldsBack => "it has not caught up with a leader since it started".into(),
             Self::ShutDown => "it was removed from the cluster".into(),
+            Self::Stalled => "it has lacked committed entries for ten election timeouts".into(),
             Self::Applied {
                 missing: Some(key),
                 outcome: Ok(_),
@@ -238,6 +241,7 @@ impl Explain for ServerFact {
             }
             Self::EventsSent { .. } => WATCHES,
             Self::HoldsBack | Self::ShutDown => MEMBERS,
+            Self::Stalled => WATCHES,
         })
     }
 
@@ -286,7 +290,7 @@ impl Explain for ServerFact {
             Self::ReadsAlone { client, .. } => FactKind::Reply.gist().peer(*client),
             Self::EventsSent { client, .. } => FactKind::Other.gist().peer(*client),
             Self::Forwarded { .. } | Self::Applied { .. } => FactKind::Routine.gist(),
-            Self::LeaseRenewed { .. } | Self::ShutDown => FactKind::Other.gist(),
+            Self::LeaseRenewed { .. } | Self::ShutDown | Self::Stalled => FactKind::Other.gist(),
         }
     }
 }

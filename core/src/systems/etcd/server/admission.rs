@@ -69,8 +69,12 @@ impl Server {
                 && !replica.configuration_at(self.applied).contains(id)
     }
 
+    /// A learner remains one until it has applied its removal.
     pub(crate) fn is_learner(&self) -> bool {
-        let (members, id) = (self.replica.configuration(), self.replica.id());
+        let (mut members, id) = (self.replica.configuration(), self.replica.id());
+        if !members.contains(id) {
+            members = self.replica.configuration_at(self.applied);
+        }
         members.contains(id) && !members.is_voter(id)
     }
 
@@ -85,7 +89,7 @@ impl Server {
         frame: ToServer,
         cx: &mut Context<'_>,
     ) {
-        if self.is_outside() {
+        if self.is_outside() || self.replica.is_stalled(cx.now) {
             return cx.close(connection);
         }
         self.admission.connections.insert(connection);
@@ -175,7 +179,14 @@ impl Server {
         self.is_outside() && self.admission.removed_at >= Some(self.replica.configured_at())
     }
 
-    /// Ends the service of a removed server, and begins that of a server that has caught up.
+    fn close_connections(&mut self, cx: &mut Context<'_>) {
+        for connection in self.admission.connections.clone() {
+            cx.close(connection);
+            self.on_disconnected(connection);
+        }
+    }
+
+    /// Ends the service of a removed or stalled server, and begins that of a server that has caught up.
     pub(super) fn tend_admission(&mut self, cx: &mut Context<'_>) {
         if self.is_retired() {
             self.replica.stop_campaigning(&mut self.outputs);
@@ -183,13 +194,15 @@ impl Server {
         let is_member = !self.is_outside();
         if std::mem::replace(&mut self.admission.was_member, is_member) && !is_member {
             cx.tell(Fact::Server(ServerFact::ShutDown));
-            for connection in self.admission.connections.clone() {
-                cx.close(connection);
-                self.on_disconnected(connection);
-            }
+            self.close_connections(cx);
             // If the server is added again, it begins like a new one.
             let start = self.admission.start.get_or_insert_default();
             start.stored = self.applied;
+        }
+        // etcd exits when it cannot write its log. A member that stayed would keep its watchers waiting for ever.
+        if !self.admission.connections.is_empty() && self.replica.is_stalled(cx.now) {
+            cx.tell(Fact::Server(ServerFact::Stalled));
+            self.close_connections(cx);
         }
         let (replica, applied) = (&self.replica, self.applied);
         let has_caught_up = |start: &mut Start| {
