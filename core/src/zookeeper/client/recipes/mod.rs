@@ -91,9 +91,6 @@ pub enum Progress {
     Failed(ErrorCode),
 }
 
-/// How many events a recipe keeps that came while a request was under way.
-const MOST_MISSED: usize = 8;
-
 /// What a recipe does next.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum Move {
@@ -442,11 +439,10 @@ impl Running {
             return;
         }
         whichever!(&mut self.recipe, it => it.overheard(&self.role, event));
-        if !self.missed.contains(event) {
+        // Every watch of a recipe is at or below its path, and each fires once until the recipe's next request.
+        let is_own = path::ancestry(&event.path).any(|ancestor| *ancestor == *self.role.path);
+        if is_own && !self.missed.contains(event) {
             self.missed.push_back(event.clone());
-        }
-        if self.missed.len() > MOST_MISSED {
-            self.missed.pop_front();
         }
     }
 

@@ -7,7 +7,7 @@ use super::contender::number;
 use super::{Automaton, Move, Role, ask, unexpected};
 use crate::sorting::SharedSort;
 use crate::zookeeper::{
-    CreateMode, Data, ErrorCode, EventKind, Reply, Response, Stat, WatchEvent, Zxid, path,
+    CreateMode, Data, ErrorCode, Reply, Response, Stat, WatchEvent, Zxid, path,
 };
 
 /// How the names of elements begin.
@@ -277,6 +277,8 @@ impl Automaton for Consumer {
     fn answered(&mut self, role: &Role, reply: &Reply) -> Move {
         match (&self.stage, reply) {
             (QueueStage::Listing, Ok(Response::Children { names, .. })) => self.listed(role, names),
+            // ZooKeeper's `DistributedQueue.take` also creates the queue again.
+            (QueueStage::Listing, Err(ErrorCode::NoNode)) => Move::Restore,
             (QueueStage::Reading(path), Ok(Response::Data { data, .. })) => {
                 let path = path.clone();
                 self.stage = QueueStage::Claiming(path.clone(), data.clone());
@@ -299,8 +301,8 @@ impl Automaton for Consumer {
     }
 
     fn told(&mut self, role: &Role, event: &WatchEvent) -> Move {
-        let is_news = event.path == role.path && event.kind == EventKind::NodeChildrenChanged;
-        if is_news && self.stage == QueueStage::Waiting {
+        // The deletion of the empty queue uses up the watch, too.
+        if event.path == role.path && self.stage == QueueStage::Waiting {
             return self.fetch(role);
         }
         Move::Wait

@@ -3,6 +3,7 @@
 //! A path names one transaction. Its decision is final, so that a restarted site can learn it.
 
 use super::{Automaton, Move, Role, ask, unexpected};
+use crate::digest::HashedIfSet;
 use crate::zookeeper::{CreateMode, Data, ErrorCode, EventKind, Reply, Response, WatchEvent};
 
 const COMMIT: &str = "commit";
@@ -31,6 +32,8 @@ enum TwoPhaseStage {
 pub(super) struct Coordinator {
     sites: u32,
     stage: TwoPhaseStage,
+    /// Whether a vote that it has read since the first was missing.
+    lacks_vote: HashedIfSet<bool>,
     decision: Option<String>,
 }
 
@@ -39,6 +42,7 @@ impl Coordinator {
         Self {
             sites,
             stage: TwoPhaseStage::Creating(1),
+            lacks_vote: HashedIfSet(false),
             decision: None,
         }
     }
@@ -61,16 +65,20 @@ impl Coordinator {
         ask::set(role.path.clone(), decision, 0)
     }
 
-    /// A vote is read: one against is enough, one that is missing is waited for.
+    /// A vote is read. One against is enough, so the coordinator also watches the sites behind a missing vote.
     fn counted(&mut self, role: &Role, number: u32, vote: Option<&str>) -> Move {
-        match vote {
-            Some(ABORT) => self.decide(role, false),
-            Some(COMMIT) if number == self.sites => self.decide(role, true),
-            Some(COMMIT) => self.read(role, number + 1),
-            _ => {
-                self.stage = TwoPhaseStage::Waiting;
-                Move::Wait
-            }
+        let lacked = std::mem::take(&mut self.lacks_vote.0) && number > 1;
+        let lacks_vote = lacked || vote != Some(COMMIT);
+        if vote == Some(ABORT) {
+            self.decide(role, false)
+        } else if number < self.sites {
+            self.lacks_vote.0 = lacks_vote;
+            self.read(role, number + 1)
+        } else if lacks_vote {
+            self.stage = TwoPhaseStage::Waiting;
+            Move::Wait
+        } else {
+            self.decide(role, true)
         }
     }
 }
@@ -82,7 +90,7 @@ impl Automaton for Coordinator {
         &[
             "create a znode for the transaction and one below it for each site",
             "read the vote of each site, with a watch",
-            "wait for the vote that is missing; then read it",
+            "wait for a vote that is missing; then read the votes again",
             "all votes are there, or one is against: write the decision",
         ]
     }
