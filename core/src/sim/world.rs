@@ -485,6 +485,7 @@ impl World {
         for output in outputs.drain(..) {
             match output {
                 Output::Send { to, message } => {
+                    self.expect_delivery(id, to);
                     let parcel = Parcel {
                         from,
                         to: to.into(),

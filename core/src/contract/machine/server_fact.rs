@@ -101,8 +101,8 @@ pub enum ServerFact {
         /// Its time to live.
         ttl: Duration,
     },
-    /// A Raft follower has closed a connection, because its disk keeps it from applying what is committed.
-    DiskStalled {
+    /// A Raft follower has closed a connection, because it has long been unable to apply what is committed.
+    Stalled {
         /// The connection.
         connection: ConnectionId,
     },
@@ -158,7 +158,7 @@ impl Explain for ServerFact {
             }
             Self::ClosedConnection { .. }
             | Self::SkippedWrite { .. }
-            | Self::DiskStalled { .. }
+            | Self::Stalled { .. }
             | Self::LeaderUnreachable { .. } => "closes a client's connection".into(),
             Self::ConfigurationForced { configuration } => {
                 format!("uses the configuration {configuration} from its file")
@@ -209,12 +209,12 @@ impl Explain for ServerFact {
             Self::SkippedWrite { .. } => {
                 "it has skipped one of the client's writes, and applied a later one".into()
             }
-            Self::DiskStalled { .. } => {
-                "its disk confirms nothing, so the leader sends it no more entries".into()
+            Self::Stalled { .. } => {
+                "it has lacked committed entries for ten election timeouts".into()
             }
             Self::LeaderUnreachable { leader, .. } => {
                 format!(
-                    "its reports do not reach the leader {leader}, so the client's session would expire"
+                    "its messages do not reach the leader {leader} in time, so the client's session could expire"
                 )
             }
             Self::ClosedConnection { reason, .. } => match reason {
@@ -288,7 +288,7 @@ impl Explain for ServerFact {
             },
             Self::ClosedConnection { .. }
             | Self::SkippedWrite { .. }
-            | Self::DiskStalled { .. }
+            | Self::Stalled { .. }
             | Self::LeaderUnreachable { .. }
             | Self::Deviated(_) => {
                 return None;
@@ -304,7 +304,7 @@ impl Explain for ServerFact {
             | Self::ConfirmedFalsely { .. }
             | Self::ConfigurationForced { .. }
             | Self::SkippedWrite { .. }
-            | Self::DiskStalled { .. }
+            | Self::Stalled { .. }
             | Self::LeaderUnreachable { .. }
             | Self::Deviated(_) => Weight::Turn,
             Self::ClosedConnection { .. }
@@ -345,7 +345,7 @@ impl Explain for ServerFact {
             Self::VotedFalsely { .. }
             | Self::ConfirmedFalsely { .. }
             | Self::ConfigurationForced { .. }
-            | Self::DiskStalled { .. }
+            | Self::Stalled { .. }
             | Self::LeaderUnreachable { .. }
             | Self::SkippedWrite { .. } => FactKind::Other.gist(),
             Self::Deviated(_) => FactKind::Other

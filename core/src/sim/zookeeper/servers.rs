@@ -48,15 +48,28 @@ impl World {
         }
     }
 
-    /// Tells a Raft follower what TCP would tell it about its report of live sessions. That takes no step of the server.
+    /// Tells a Raft follower what TCP would tell it about its message. That takes no step of the server.
     pub(in crate::sim) fn settle_report(&mut self, message: &InFlight, has_arrived: bool) {
-        if let Body::Peer(PeerMessage::Touch(sessions)) = &message.body
-            && let (Endpoint::Server(from), Endpoint::Server(to)) = (message.from, message.to)
-        {
-            let node = &mut self.nodes[from.position()];
-            if let Some(Occupant::Server(server)) = &mut node.occupant {
-                server.note_report(node.clock.local(self.now), to, sessions, has_arrived);
-            }
+        let (Endpoint::Server(from), Endpoint::Server(to)) = (message.from, message.to) else {
+            return;
+        };
+        let node = &mut self.nodes[from.position()];
+        let Some(Occupant::Server(server)) = &mut node.occupant else {
+            return;
+        };
+        if has_arrived {
+            server.note_delivered(to);
+        }
+        if let Body::Peer(PeerMessage::Touch(sessions)) = &message.body {
+            server.note_report(node.clock.local(self.now), to, sessions, has_arrived);
+        }
+    }
+
+    /// Tells a Raft follower that the network has taken its message, and will say whether it arrives.
+    pub(in crate::sim) fn expect_delivery(&mut self, from: ServerId, to: ServerId) {
+        let node = &mut self.nodes[from.position()];
+        if let Some(Occupant::Server(server)) = &mut node.occupant {
+            server.note_sent(node.clock.local(self.now), to);
         }
     }
 

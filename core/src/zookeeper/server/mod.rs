@@ -30,7 +30,7 @@ mod watches;
 use crate::base::notes::Notes;
 use crate::concern::{self, Executions};
 use crate::contract::gated;
-use crate::digest::HashedIfSet;
+use crate::digest::{HashedIfSet, Unhashed};
 use crate::ids::{ConnectionId, ServerId};
 use crate::raft::{self, CompactError, Index, Replica};
 use crate::random::Bits;
@@ -94,6 +94,8 @@ pub struct Server {
     watches: WatchTable,
     outbox: Outbox,
     reports: HashedIfSet<Reports>,
+    /// Under Raft: since when it has been sending to its leader, and nothing has arrived.
+    unheard_since: Unhashed<Option<Time>>,
     reads: Reads,
     leading: Option<Leading>,
     leader: Option<ServerId>,
@@ -163,6 +165,7 @@ impl Server {
             watches: WatchTable::default(),
             outbox: Outbox::new(Boot(random.0)),
             reports: HashedIfSet::default(),
+            unheard_since: Unhashed(None),
             reads: Reads::default(),
             leading: None,
             leader: None,
@@ -359,10 +362,11 @@ impl Server {
             };
             self.refuse_all(reason, out, |_, _| true);
             self.reports.0 = Reports::default();
+            self.unheard_since.0 = None;
             self.leader = leader;
             self.looking_since = looks.then_some(now);
             match &mut self.protocol {
-                ByProtocol::Raft(_) => self.pass_on_outstanding(now, out),
+                ByProtocol::Raft(_) => self.pass_on_to_new_leader(now, out),
                 // What was on its way to the leader is lost with the connection.
                 ByProtocol::Zab(side) => {
                     self.outbox.give_up();
@@ -449,9 +453,7 @@ impl Server {
         self.expire_silent_sessions(now, out);
         self.sweep(now, out);
         self.report_touched(out);
-        if self.outbox.is_overdue(now, self.settings.tick) {
-            self.pass_on_outstanding(now, out);
-        }
+        self.repeat_overdue(now, out);
     }
 
     /// The protocol that its replica runs.

@@ -298,7 +298,7 @@ fn closes(record: &Record, client: ClientId, server: ServerId) -> bool {
     match record.fact {
         Fact::Server(
             ServerFact::ClosedConnection { connection, .. }
-            | ServerFact::DiskStalled { connection }
+            | ServerFact::Stalled { connection }
             | ServerFact::LeaderUnreachable { connection, .. }
             | ServerFact::SkippedWrite { connection, .. },
         ) => {

@@ -16,16 +16,21 @@ use std::collections::VecDeque;
 use std::hash::Hash;
 
 use crate::concern::CallKey;
+use crate::digest::Unhashed;
 use crate::ids::{ConnectionId, ServerId};
 use crate::machine::payload::{Boot, Forward, Ticket};
 use crate::server::{ByProtocol, Output, PeerMessage, Server};
+use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
+use crate::zookeeper::server::connection::Connection;
 use crate::zookeeper::{Command, Request, Update};
 
 /// So many outstanding commands are repeated with each new one, however long they have waited.
 const FEW: usize = 16;
 /// Beyond so many, new commands leave together when the leader is next heard. A burst would otherwise cost the square of its size.
 const MANY: usize = 256;
+/// The longest pause between two repetitions of more than a [few](FEW) commands, in ticks.
+const MOST_PAUSE: u64 = 10;
 
 /// A command that is not applied yet.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -33,6 +38,21 @@ struct Outstanding {
     command: Command,
     connection: Option<ConnectionId>,
     since: Time,
+}
+
+impl Outstanding {
+    /// Whether this is a handshake whose client has left, and whose session timeout has passed since.
+    fn is_abandoned(&self, now: Time, connections: &SortedMap<ConnectionId, Connection>) -> bool {
+        let (Update::CreateSession { timeout, .. } | Update::AttachSession { timeout, .. }) =
+            self.command.update
+        else {
+            return false;
+        };
+        let is_open = self
+            .connection
+            .is_some_and(|id| connections.contains_key(&id));
+        !is_open && now.since(self.since) > timeout
+    }
 }
 
 /// The outstanding commands, oldest first; the first has number `first`, the others follow it.
@@ -43,6 +63,8 @@ pub(in crate::zookeeper::server) struct Outbox {
     commands: VecDeque<Outstanding>,
     /// Whether the leader has not been passed the newest of them.
     holds_back: bool,
+    /// When they were last repeated because they were overdue.
+    repeated_at: Unhashed<Time>,
 }
 
 impl Outbox {
@@ -52,6 +74,7 @@ impl Outbox {
             first: 0,
             commands: VecDeque::new(),
             holds_back: false,
+            repeated_at: Unhashed(Time::ZERO),
         }
     }
 
@@ -100,7 +123,7 @@ impl Outbox {
     }
 
     /// Whether the oldest command has waited for longer than `patience`: a message was lost.
-    pub(in crate::zookeeper::server) fn is_overdue(&self, now: Time, patience: Duration) -> bool {
+    fn is_overdue(&self, now: Time, patience: Duration) -> bool {
         self.commands
             .front()
             .is_some_and(|oldest| now.since(oldest.since) > patience)
@@ -202,6 +225,50 @@ impl Server {
         {
             self.pass_on_outstanding(now, out);
         }
+    }
+
+    /// Under Raft: repeats the outstanding commands if the oldest has waited for a tick. Many commands go ever more rarely,
+    /// because they would fill a slow link, and hold up the very acknowledgements that their commit needs.
+    pub(in crate::zookeeper::server) fn repeat_overdue(
+        &mut self,
+        now: Time,
+        out: &mut Vec<Output>,
+    ) {
+        if self.raft().is_none() {
+            return;
+        }
+        let (outbox, tick) = (&mut self.outbox, self.settings.tick);
+        let is_abandoned = |oldest: &mut Outstanding| oldest.is_abandoned(now, &self.connections);
+        while outbox.commands.pop_front_if(is_abandoned).is_some() {
+            outbox.first += 1;
+        }
+        let Some(oldest) = outbox.commands.front() else {
+            return;
+        };
+        let waited = now.since(oldest.since);
+        let pause = waited.fraction(1, 4).min(tick * MOST_PAUSE);
+        let is_due = outbox.commands.len() <= FEW || now.since(outbox.repeated_at.0) >= pause;
+        if waited > tick && is_due {
+            outbox.repeated_at.0 = now;
+            self.pass_on_outstanding(now, out);
+        }
+    }
+
+    /// Under Raft: a new leader proposes all outstanding commands anew. The handshakes of clients that keep trying would
+    /// pile up in the log with each term, so those that are abandoned stay behind.
+    pub(in crate::zookeeper::server) fn pass_on_to_new_leader(
+        &mut self,
+        now: Time,
+        out: &mut Vec<Output>,
+    ) {
+        let outbox = &mut self.outbox;
+        let before = outbox.commands.len();
+        (outbox.commands).retain(|waiting| !waiting.is_abandoned(now, &self.connections));
+        if outbox.commands.len() < before {
+            // A late message must not have another command under the same number, so the rest get new numbers.
+            outbox.first += before as u64;
+        }
+        self.pass_on_outstanding(now, out);
     }
 
     /// Under Raft: passes the outstanding commands to the leader, which may be this server.
