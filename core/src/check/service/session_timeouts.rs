@@ -7,7 +7,7 @@
 use crate::check::{Clash, Glance, Invariant, Property, ZabGlance};
 use crate::client::State;
 use crate::explain::Rule;
-use crate::ids::{ClientId, Endpoint, MessageId, ServerId};
+use crate::ids::{ClientId, Endpoint, MessageId, ServerId, Zxid};
 use crate::raft::Content;
 use crate::server::{PeerMessage, Server};
 use crate::sim::{Body, BodyKind, ServerKind, Tag, World};
@@ -46,6 +46,8 @@ pub(in crate::check) struct SessionTimeouts {
     binding: Vec<Contact>,
     /// The shortest timeout with which a client has asked each server to continue a session.
     shortest: SortedMap<(SessionId, ServerId), Duration>,
+    /// Under Zab: the last proposal that was judged.
+    judged: Zxid,
 }
 
 impl Invariant for SessionTimeouts {
@@ -75,10 +77,10 @@ impl Invariant for SessionTimeouts {
     }
 
     fn check_zab(&mut self, glance: &ZabGlance<'_>) -> Result<(), Clash> {
-        if self.binding.is_empty() {
-            return Ok(());
-        }
-        for entry in glance.proposed() {
+        // A proposal comes again when it reaches the log, which a slow disk can put behind a late report.
+        let judged = self.judged;
+        for entry in glance.proposed().filter(|entry| entry.zxid > judged) {
+            self.judged = self.judged.max(entry.zxid);
             if matches!(entry.txn.txn, Txn::CloseSession { .. }) && entry.txn.ticket.is_none() {
                 self.judge_expiry(glance.world, glance.server, entry.txn.session)?;
             }
