@@ -83,7 +83,8 @@ fn has_failed(step: &Located<Step>, attempt: &Attempt) -> bool {
 }
 
 /// The lines that set a demand up. After the last change of the whole network, these are the lines of clients and
-/// operators, and the last line, which times the demand. Before it, they are the lines that have started those clients.
+/// operators, and the last line, which times the demand. Before it, they are the lines that have added servers or started
+/// those clients.
 fn setup(script: &Script) -> Vec<u32> {
     let commands = script.steps.iter().filter_map(|step| match &step.value {
         Step::Command { command, .. } => Some((step.line, command)),
@@ -93,13 +94,17 @@ fn setup(script: &Script) -> Vec<u32> {
     let is_network = |(_, command): &(u32, &Command)| matches!(command, Command::Network { .. });
     let begin = commands.iter().rposition(is_network).unwrap_or(0);
     let mut kept = Vec::from_iter(commands.last().map(|(line, _)| *line));
+    // A demand about a server that was never added fails for that reason alone.
+    let added = commands
+        .iter()
+        .filter(|(_, command)| matches!(command, Command::Add { .. }));
+    kept.extend(added.map(|(line, _)| *line));
     let mut clients: Vec<ClientId> = Vec::new();
     for (line, command) in &commands[begin..] {
         match command {
             Command::Client { client, .. } => clients.push(*client),
             Command::Call { .. }
             | Command::Resume { .. }
-            | Command::Add { .. }
             | Command::Reconfigure { .. }
             | Command::Network { .. } => {}
             _ => continue,
