@@ -1,6 +1,8 @@
 //! A random run of a small system, or of a service other than ZooKeeper: faults and requests, and then the system's own check of its recovery.
 
-use quorumscope_core::script::{Command, Header, Step};
+use std::mem::discriminant;
+
+use quorumscope_core::script::{ClientAction, Command, Header, Step};
 use quorumscope_core::search::storm;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::time::{Duration, Time};
@@ -8,7 +10,7 @@ use quorumscope_core::time::{Duration, Time};
 use super::recovery::calm::{self, Failed};
 use super::recovery::demands::demand;
 use super::recovery::majority;
-use super::subset::Subset;
+use super::subset::{Kind, Subset};
 use super::trial::Trial;
 
 pub(super) fn run(header: Header, duration: Duration) -> (Trial, Result<(), Failed>) {
@@ -45,14 +47,24 @@ fn run_faults(header: Header, duration: Duration) -> Trial {
 
 /// Whether a run with this subset carries out a command. Repairs, and the lines that start a client, always stay.
 fn is_among(command: &Command, subset: &mut Subset) -> bool {
-    let line = command.to_string();
-    let verb_at = if matches!(command, Command::Client { .. }) {
-        2
-    } else {
-        0
-    };
-    let verb = line.split(' ').nth(verb_at).unwrap_or_default();
-    matches!(verb, "restart" | "resume" | "heal" | "open" | "put" | "add") || subset.has_verb(verb)
+    match command {
+        Command::Restart { .. }
+        | Command::RestartAll
+        | Command::Resume { .. }
+        | Command::Heal { .. }
+        | Command::HealEndpoint { .. }
+        | Command::HealAll
+        | Command::Add { .. }
+        | Command::Client {
+            action: ClientAction::Open { .. },
+            ..
+        } => true,
+        // The other operations would have nothing to show without writes.
+        Command::Call { call, .. } if call.name() == "put" => true,
+        Command::Call { call, .. } => subset.has(Kind::Call(call.name())),
+        Command::Client { action, .. } => subset.has(Kind::Act(discriminant(action))),
+        command => subset.has(Kind::Command(discriminant(command))),
+    }
 }
 
 /// Runs until a time or a violation. Returns whether all invariants hold.

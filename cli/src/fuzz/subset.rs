@@ -3,16 +3,27 @@
 //! If every run has all kinds, the rare ones hardly ever meet, and some undo what others have prepared. This is swarm
 //! testing (Groce et al., ISSTA 2012).
 
-use std::collections::BTreeMap;
+use std::mem::Discriminant;
+
+use quorumscope_core::script::{ClientAction, Command};
 
 use super::dice::{Beside, Dice};
 
 /// How many kinds of a hundred a subset has.
 const KEPT: u64 = 35;
 
+/// A kind of line in a script.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Kind {
+    Command(Discriminant<Command>),
+    Act(Discriminant<ClientAction>),
+    /// An operation of a service, by its name.
+    Call(&'static str),
+}
+
 pub(crate) struct Subset {
     dice: Dice,
-    verdicts: BTreeMap<String, bool>,
+    verdicts: Vec<(Kind, bool)>,
 }
 
 impl Subset {
@@ -21,7 +32,7 @@ impl Subset {
         let mut dice = Beside::Subset.dice(seed);
         (dice.below(3) > 0).then(|| Self {
             dice,
-            verdicts: BTreeMap::new(),
+            verdicts: Vec::new(),
         })
     }
 
@@ -33,10 +44,14 @@ impl Subset {
         kept.map(|(_, (_, kind))| (1, *kind)).collect()
     }
 
-    /// Whether the run uses the commands with this verb. Dropped lines are not replaced, so half of the verbs stay.
-    pub(crate) fn has_verb(&mut self, verb: &str) -> bool {
-        let verdict = self.verdicts.entry(verb.to_owned());
-        *verdict.or_insert_with(|| self.dice.percent(50))
+    /// Whether the run uses the lines of this kind. Dropped lines are not replaced, so half of the kinds stay.
+    pub(crate) fn has(&mut self, kind: Kind) -> bool {
+        if let Some((_, is_used)) = self.verdicts.iter().find(|(known, _)| *known == kind) {
+            return *is_used;
+        }
+        let is_used = self.dice.percent(50);
+        self.verdicts.push((kind, is_used));
+        is_used
     }
 
     /// One of these values of a setting.

@@ -1,9 +1,12 @@
 //! One random run.
 
+use std::collections::BTreeMap;
+
 use quorumscope_core::check::Monitor;
 use quorumscope_core::client::Client;
 use quorumscope_core::client::recipes::{Progress, Running};
 use quorumscope_core::history::{Player, Recording, Timed};
+use quorumscope_core::ids::{ClientId, Endpoint};
 use quorumscope_core::script::{
     Command, Header, Located, Names, Script, Setting, Step, execute, holds, parse_command_with,
     parse_line_with,
@@ -33,6 +36,8 @@ pub(crate) struct Trial {
     pub(crate) world: World,
     pub(crate) monitor: Monitor,
     pub(crate) elections: Elections,
+    /// When a server last took in a frame of each client.
+    pub(crate) contacts: BTreeMap<ClientId, Time>,
     recording: Recording,
     tally: Tally,
     /// Whether each server led after the event before.
@@ -152,6 +157,7 @@ impl Trial {
             led: vec![false; world.nodes().len()],
             world,
             elections: Elections::default(),
+            contacts: BTreeMap::new(),
             recording: Recording {
                 header,
                 commands: Vec::new(),
@@ -211,6 +217,9 @@ impl Trial {
         self.monitor.after_event(&self.world);
         self.tally.events += 1;
         self.note_elections();
+        if let Some(Endpoint::Client(client)) = self.world.arrived().map(|message| message.from) {
+            self.contacts.insert(client, self.world.now());
+        }
         true
     }
 

@@ -20,6 +20,7 @@ use super::operators;
 use super::promises;
 use super::returner;
 use super::stragglers::Stragglers;
+use super::triggers::Triggers;
 use super::usurper;
 use crate::fuzz::clients::operations::Operations;
 use crate::fuzz::clients::recipes::Followers;
@@ -64,6 +65,7 @@ pub(crate) struct Adversary {
     operations: Operations,
     handshakes: Handshakes,
     stragglers: Stragglers,
+    triggers: Triggers,
     clocks: Clocks,
     followers: Followers,
     incidents: Incidents,
@@ -152,6 +154,7 @@ impl Adversary {
             operations: Operations::all(),
             handshakes: Handshakes::default(),
             stragglers: Stragglers::default(),
+            triggers: Triggers::default(),
             clocks,
             followers,
             incidents,
@@ -191,6 +194,7 @@ impl Adversary {
         self.handshakes = Handshakes::new(subset.one(&[0, 0, 15, 40]));
         self.stragglers = Stragglers::new(subset.one(&[0, 0, 5, 20]));
         self.fault_length *= subset.one(&[1, 1, 8]);
+        self.triggers = Triggers::new(subset.one(&[0, 0, 5, 20]));
     }
 
     /// Does its worst for so long, or until an invariant is violated.
@@ -268,7 +272,12 @@ impl Adversary {
             self.glimpses.resize(servers, Glimpse::default());
         }
         let before = std::mem::replace(&mut self.glimpses[id.position()], glimpse);
-        for (at, command) in self.stragglers.strike(world, id, dice) {
+        let mut plan = self.stragglers.strike(world, id, dice);
+        plan.extend(self.triggers.strike(world, dice));
+        if self.clocks.leases && glimpse.leads && !before.leads {
+            plan.extend(usurper::test_predecessors(world, id, dice));
+        }
+        for (at, command) in plan {
             self.plan(at, command);
         }
         if world.now() < self.peace_until {

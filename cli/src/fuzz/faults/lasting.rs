@@ -78,28 +78,37 @@ impl Majority {
         }
     }
 
-    /// Gives every faulty server one more fault, which nothing ends.
+    /// Gives every faulty server one or two more faults, which nothing ends.
     pub(crate) fn afflict(&self, trial: &mut Trial, dice: &mut Dice) {
         for server in &self.faulty {
-            let others = self.sound.iter().chain(&self.faulty);
-            let others = others.filter(|other| *other != server);
-            let lines: Vec<String> = match dice.below(8) {
-                0 => vec![format!("crash {server}")],
-                1 => vec![format!("pause {server}")],
-                2 | 3 => vec![format!("disk {server} full")],
-                4 => others.map(|to| format!("cut {server} -> {to}")).collect(),
-                5 => others
-                    .map(|from| format!("cut {from} -> {server}"))
-                    .collect(),
-                _ => others
-                    .flat_map(|other| [(server, other), (other, server)])
-                    .filter(|_| dice.percent(40))
-                    .map(|(from, to)| format!("cut {from} -> {to}"))
-                    .collect(),
-            };
-            for line in lines {
-                trial.order(&line);
+            for _ in 0..=u8::from(dice.percent(40)) {
+                for line in self.affliction(*server, dice) {
+                    trial.order(&line);
+                }
             }
+        }
+    }
+
+    fn affliction(&self, server: ServerId, dice: &mut Dice) -> Vec<String> {
+        let others = self.sound.iter().chain(&self.faulty).copied();
+        let others = others.filter(|other| *other != server);
+        match dice.below(10) {
+            0 => vec![format!("crash {server}")],
+            1 => vec![format!("pause {server}")],
+            2 | 3 => vec![format!("disk {server} full")],
+            4 => vec![format!("disk {server} 3s")],
+            5 => others.map(|to| format!("cut {server} -> {to}")).collect(),
+            6 => others
+                .map(|from| format!("cut {from} -> {server}"))
+                .collect(),
+            7 => others
+                .map(|to| format!("link {server} -> {to} latency 3s {RELIABLE}"))
+                .collect(),
+            _ => others
+                .flat_map(|other| [(server, other), (other, server)])
+                .filter(|_| dice.percent(40))
+                .map(|(from, to)| format!("cut {from} -> {to}"))
+                .collect(),
         }
     }
 

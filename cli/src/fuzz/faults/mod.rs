@@ -10,4 +10,5 @@ pub(crate) mod operators;
 pub(crate) mod promises;
 pub(crate) mod returner;
 pub(crate) mod stragglers;
+pub(crate) mod triggers;
 pub(crate) mod usurper;

@@ -71,6 +71,26 @@ pub(crate) fn plan(
     plan
 }
 
+/// A server has become leader, however that came about. An earlier leader that has not heard of it is cut off, and
+/// asked for reads. Otherwise the witness goes to the new leader, to be there when the next one is elected.
+pub(crate) fn test_predecessors(
+    world: &World,
+    leader: ServerId,
+    dice: &mut Dice,
+) -> Vec<(Time, Command)> {
+    let now = world.now();
+    let servers = || world.nodes().iter().map(quorumscope_core::sim::Node::id);
+    let Some(former) = servers().find(|server| *server != leader && world.leads(*server)) else {
+        return summon(world, leader, now);
+    };
+    let others = servers().filter(|server| *server != former);
+    let groups = vec![vec![server_end(former)], others.map(server_end).collect()];
+    let mut plan = reads(world, former, now, dice);
+    plan.push((now, Command::Partition { groups }));
+    plan.push((now + dice.span(200_000, 400_000), Command::HealAll));
+    plan
+}
+
 /// The witness goes where the leader is.
 fn summon(world: &World, leader: ServerId, at: Time) -> Vec<(Time, Command)> {
     let Some(client) = ClientId::from_letter(WITNESS) else {

@@ -5,7 +5,7 @@ use quorumscope_core::raft::PreVote;
 use quorumscope_core::server::ServerRole;
 use quorumscope_core::sim::World;
 use quorumscope_core::spec::Ability;
-use quorumscope_core::time::Time;
+use quorumscope_core::time::{Duration, Time};
 
 use super::calm::PATIENCE;
 use crate::fuzz::faults::lasting::Majority;
@@ -13,6 +13,9 @@ use crate::fuzz::trial::Trial;
 
 /// A server that draws the others away so often within [`PATIENCE`] disrupts them. Once or twice is an election.
 const REPEATEDLY: usize = 5;
+
+/// A link or a disk that takes so long is slower than every timeout.
+const HOPELESS: Duration = Duration::from_secs(2);
 
 /// The record of which servers have drawn others into their elections.
 #[derive(Default)]
@@ -25,12 +28,13 @@ pub(crate) struct Elections {
 #[derive(Clone, Copy, Default)]
 struct Seen {
     term: u64,
-    leader: Option<ServerId>,
+    /// Under Zab: its round, and the candidate of its vote.
+    vote: Option<(u64, ServerId)>,
     /// The server whose campaign has brought it into its term, perhaps through others.
     origin: Option<ServerId>,
 }
 
-/// `follower` has adopted a term that `candidate` began, or under Zab has elected `candidate`.
+/// `follower` has adopted a term that `candidate` began, or under Zab has voted for `candidate` in a new round.
 struct Draw {
     at: Time,
     candidate: ServerId,
@@ -55,13 +59,16 @@ impl Elections {
             }
             _ => Some(server),
         };
+        let replica = world.server(server).and_then(|server| server.zab());
+        let vote = replica.and_then(|replica| Some((replica.round(), replica.vote()?.leader)));
         self.seen[server.position()] = Seen {
             term: outline.term,
-            leader: outline.leader,
+            vote,
             origin,
         };
         let candidate = if world.settings().protocol.has(Ability::Epochs) {
-            outline.leader.filter(|_| outline.leader != before.leader)
+            let new_vote = vote.filter(|_| vote != before.vote);
+            new_vote.map(|(_, candidate)| candidate)
         } else {
             origin.filter(|_| has_risen)
         };
@@ -124,16 +131,14 @@ fn keeps_being_deposed(trial: &Trial, majority: &Majority) -> bool {
     !is_guarded && trial.elections.are_repeated(trial.world.now(), disrupts)
 }
 
-/// Under Zab: every server adopts the best vote that it hears, even if that candidate reaches no quorum
-/// (`FastLeaderElection.totalOrderPredicate`; `claim-connected-majority-can-lack-a-leader.scope`).
+/// Under Zab: every server adopts the best vote that it hears, even if some of the servers that the candidate needs are
+/// cut off from it (`FastLeaderElection.totalOrderPredicate`; `claim-connected-majority-can-lack-a-leader.scope`).
 fn keeps_electing_unreachable_server(trial: &Trial, majority: &Majority) -> bool {
     let world = &trial.world;
     let misleads = |draw: &Draw| {
+        let mut sound = majority.sound.iter();
         majority.sound.contains(&draw.follower)
-            && !majority.sound.contains(&draw.candidate)
-            && !reaches_majority(world, draw.candidate, |voter| {
-                voter == draw.candidate || has_room(world, voter)
-            })
+            && sound.any(|server| !are_linked(world, *server, draw.candidate))
     };
     trial.elections.are_repeated(world.now(), misleads)
 }
@@ -151,7 +156,7 @@ fn waits_for_observer(world: &World) -> bool {
 }
 
 /// A faulty leader cannot commit, but a sound server still hears it and so elects no other. Raft without check-quorum
-/// lets such a leader stay (dissertation §6.2). A leader also stays while its majority answers, with full disks or not.
+/// lets such a leader stay (dissertation §6.2).
 fn follows_powerless_leader(world: &World, majority: &Majority) -> bool {
     let outlines = majority.sound.iter().filter_map(|id| world.outline(*id));
     let mut leaders = outlines.filter_map(|outline| outline.leader);
@@ -161,21 +166,28 @@ fn follows_powerless_leader(world: &World, majority: &Majority) -> bool {
 /// Whether a server leads, cannot commit, and has no reason to step down.
 pub(crate) fn keeps_office_in_vain(world: &World, leader: ServerId) -> bool {
     let settings = world.settings();
-    let checks = !settings.protocol.runs_raft() || settings.raft.check_quorum;
-    world.leads(leader)
+    settings.protocol.runs_raft()
+        && !settings.raft.check_quorum
+        && world.leads(leader)
         && is_awake(world, leader)
-        && !reaches_majority(world, leader, |voter| has_room(world, voter))
-        && (!checks || reaches_majority(world, leader, |_| true))
+        && !can_commit(world, leader)
 }
 
-/// Whether `server` exchanges messages with a majority of its voters that are awake and `help`.
-fn reaches_majority(world: &World, server: ServerId, help: impl Fn(ServerId) -> bool) -> bool {
-    let is_cut = |from: ServerId, to: ServerId| world.network().is_cut(from.into(), to.into());
-    let answers = |voter| {
-        is_awake(world, voter) && !is_cut(server, voter) && !is_cut(voter, server) && help(voter)
+/// Whether a majority of a leader's voters is awake, exchanges messages with it, and stores them.
+fn can_commit(world: &World, leader: ServerId) -> bool {
+    let stores = |voter| {
+        is_awake(world, voter) && are_linked(world, leader, voter) && can_write(world, voter)
     };
-    let members = world.configuration_of(server);
-    members.is_some_and(|members| members.is_majority(answers))
+    let members = world.configuration_of(leader);
+    members.is_some_and(|members| members.is_majority(stores))
+}
+
+/// Whether messages pass in both directions, and sooner than [`HOPELESS`].
+fn are_linked(world: &World, one: ServerId, other: ServerId) -> bool {
+    [(one, other), (other, one)].into_iter().all(|(from, to)| {
+        let (network, from, to) = (world.network(), from.into(), to.into());
+        !network.is_cut(from, to) && network.link(from, to).latency.0 < HOPELESS
+    })
 }
 
 fn is_awake(world: &World, server: ServerId) -> bool {
@@ -183,9 +195,9 @@ fn is_awake(world: &World, server: ServerId) -> bool {
     node.is_some_and(|node| node.is_up() && !node.is_paused())
 }
 
-fn has_room(world: &World, server: ServerId) -> bool {
+fn can_write(world: &World, server: ServerId) -> bool {
     let node = world.node(server);
-    node.is_some_and(|node| !node.disk().is_full())
+    node.is_some_and(|node| !node.disk().is_full() && node.disk().latency() < HOPELESS)
 }
 
 #[cfg(test)]

@@ -52,7 +52,12 @@ fn strike_anew(trial: &mut Trial, dice: &mut Dice) -> Result<(), Failed> {
     // Clients ping at regular times after their last request.
     trial.pass(dice.span(1_000, 700_000));
     let is_leader_sound = leader_of(&trial.world).is_some_and(|id| majority.sound.contains(&id));
-    tenants.weigh_claims(trial, is_slow || is_jolted && !is_leader_sound, is_jolted);
+    tenants.weigh_claims(
+        trial,
+        &majority,
+        is_slow || is_jolted && !is_leader_sound,
+        is_jolted,
+    );
     majority.afflict(trial, dice);
     let mut has_promoted = false;
     if is_jolted {

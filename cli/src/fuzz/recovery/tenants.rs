@@ -4,7 +4,7 @@
 use quorumscope_core::ids::{ClientId, ServerId};
 use quorumscope_core::sim::{Node, World};
 use quorumscope_core::spec::Ability;
-use quorumscope_core::time::Duration;
+use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{Scope, View};
 
 use super::calm::{ATTEMPTS, Failed, PATIENCE, wait_until};
@@ -144,11 +144,17 @@ pub(super) fn reconnect(trial: &mut Trial, majority: &Majority) {
     }
 }
 
-/// Every old client gets all its answers, or is told that its session has ended.
+/// Every old client is admitted and gets all its answers, or is told that its session has ended.
 pub(super) fn settle(trial: &mut Trial) -> Result<(), Failed> {
     let service = Service::of(&trial.world);
     for client in OLD_CLIENTS {
         if is_alive(trial, client) {
+            let is_over = service.is_over(client);
+            demand_of(
+                trial,
+                client,
+                &format!("client {client} connected or {is_over}"),
+            )?;
             demand_of(trial, client, &service.is_settled(client))?;
         }
     }
@@ -162,6 +168,11 @@ pub(super) fn write(trial: &mut Trial, majority: &Majority, name: &str) -> Resul
     let is_written = service.is_written(name);
     let first = majority.sound[0];
     trial.order(&format!("client {WRITER} kill"));
+    // A follower that stores nothing falls behind only once the leader has sent it all that may be on its way.
+    for _ in 0..trial.world.settings().raft.max_inflight_messages {
+        trial.order("request leader");
+        trial.pass(trial.world.settings().raft.heartbeat);
+    }
     for _ in 0..ATTEMPTS as usize + majority.sound.len() {
         trial.order(&format!(
             "client {WRITER} open {first} timeout {LONG_SESSION}"
@@ -215,11 +226,20 @@ impl Tenants {
     }
 
     /// Decides, before the faults strike, which tenants must keep their sessions or leases.
-    pub(super) fn weigh_claims(&mut self, trial: &Trial, is_hopeless: bool, is_jolted: bool) {
+    pub(super) fn weigh_claims(
+        &mut self,
+        trial: &Trial,
+        majority: &Majority,
+        is_hopeless: bool,
+        is_jolted: bool,
+    ) {
         for tenant in &mut self.0 {
             let node = ClientId::from_letter(tenant.client).and_then(|id| trial.world.client(id));
             let has_time = match node {
-                Some(node) => node.process().timeout() >= LONG_SESSION,
+                Some(node) => {
+                    node.process().timeout() >= LONG_SESSION
+                        && !may_lose_report(trial, tenant.client, majority)
+                }
                 // An etcd client gives its lease up when no leader has renewed it for its time to live.
                 None => !is_jolted,
             };
@@ -273,6 +293,15 @@ impl Tenants {
         }
         Ok(())
     }
+}
+
+/// Whether a faulty server may fall silent before it has reported the client's last ping. The client then waits for two
+/// thirds of its timeout, and the leader has counted a third already (`short-session-ends-when-its-follower-falls-silent.scope`).
+fn may_lose_report(trial: &Trial, client: char, majority: &Majority) -> bool {
+    let contact = ClientId::from_letter(client).and_then(|id| trial.contacts.get(&id));
+    let is_recent = |at: &Time| trial.world.now().since(*at) < trial.world.settings().tick;
+    contact.is_some_and(is_recent)
+        && server_of(trial, client).is_some_and(|server| majority.faulty.contains(&server))
 }
 
 /// Demands something for a client, unless a leader without power keeps that client (dissertation §6.2;
