@@ -1,6 +1,7 @@
 //! The corrections that may change a run of an earlier release. No setting brings such a run back.
 
 use super::Player;
+use crate::client::recipes::Kind;
 use crate::script::{ClientAction, Command};
 use crate::server::Protocol;
 use crate::sim::{Node, Settings};
@@ -16,7 +17,7 @@ struct Correction {
     clause: &'static str,
 }
 
-const CORRECTIONS: [Correction; 10] = [
+const CORRECTIONS: [Correction; 13] = [
     Correction {
         since: 16,
         may_change: Player::changes_raft,
@@ -65,11 +66,28 @@ const CORRECTIONS: [Correction; 10] = [
     Correction {
         since: 17,
         may_change: |player| {
+            let settings = player.world().settings();
+            let is_slow = settings.storage >= settings.raft.election_timeout.0;
             player.header().protocol.runs_raft()
-                && player.world().clients().next().is_some()
-                && player.has_command(|command| matches!(command, Command::Disk { .. }))
+                && (is_slow
+                    || player.has_command(|command| matches!(command, Command::Disk { .. })))
         },
-        clause: "a follower whose disk is stuck now sends its clients away",
+        clause: "a server whose disk is stuck now makes way for the others",
+    },
+    Correction {
+        since: 17,
+        may_change: Player::may_send_snapshots,
+        clause: "a leader now keeps the entries after a snapshot that it is sending",
+    },
+    Correction {
+        since: 17,
+        may_change: Player::demotes_a_zab_voter,
+        clause: "a write behind a reconfiguration no longer waits for the old voters",
+    },
+    Correction {
+        since: 17,
+        may_change: Player::coordinates_or_consumes,
+        clause: "the recipes coordinate and consume now notice every change",
     },
 ];
 
@@ -205,6 +223,29 @@ impl Player {
         has_one_voter
             || is_changed && settings.reconfig
             || may_truncate && (is_changed || settings.reconfig)
+    }
+
+    fn may_send_snapshots(&self) -> bool {
+        let settings = self.world().settings();
+        settings.protocol.runs_raft() && settings.raft.snapshot_every > 0 && self.hinders_servers()
+    }
+
+    fn demotes_a_zab_voter(&self) -> bool {
+        self.header().protocol.has(Ability::Epochs)
+            && self.has_command(|command| {
+                matches!(command, Command::Reconfigure { learners, .. } if !learners.is_empty())
+            })
+    }
+
+    fn coordinates_or_consumes(&self) -> bool {
+        let clients = self.world().clients();
+        let mut recipes = clients.flat_map(|(_, node)| node.process().recipes());
+        recipes.any(|recipe| {
+            matches!(
+                recipe.call().kind,
+                Kind::Coordinate | Kind::Consume | Kind::ConsumeUrgent
+            )
+        })
     }
 
     fn denies_a_recipe(&self) -> bool {
