@@ -6,7 +6,10 @@ use crate::play::{assert_passes, play};
 use crate::sample;
 
 /// The cases that hold under both protocols. They begin as Raft's cases, with S1 as the leader or with any leader.
-const OF_BOTH: [&str; 7] = [
+const OF_BOTH: [&str; 10] = [
+    "raft/consumer-outlives-its-queue",
+    "raft/coordinator-sees-a-vote-against",
+    "raft/follower-that-is-heard-late-sends-its-client-away",
     "raft/deletion-is-told-once",
     "raft/event-lost-behind-addauth",
     "raft/lock-below-a-read-only-znode",
@@ -16,7 +19,11 @@ const OF_BOTH: [&str; 7] = [
     "zab/deaf-client-loses-its-lock",
 ];
 
-const OF_ONE: [&str; 5] = [
+const OF_ONE: [&str; 9] = [
+    "raft/claim-session-survives-its-server",
+    "raft/double-barrier-keeps-the-event-of-ready",
+    "raft/follower-without-entries-sends-its-clients-away",
+    "raft/session-taken-over-by-a-process-that-dies",
     "raft/takeover-keeps-the-first-timeout",
     "zab/read-only-client-closes-during-its-search",
     "zab/read-only-client-is-admitted-after-a-truncation",
