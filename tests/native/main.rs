@@ -6,6 +6,7 @@ mod chord;
 mod chubby_sentences;
 mod chubby_silence;
 mod claims;
+mod client_cuts;
 mod clients_view;
 mod conform;
 mod cuts;

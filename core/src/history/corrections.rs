@@ -16,7 +16,7 @@ struct Correction {
     clause: &'static str,
 }
 
-const CORRECTIONS: [Correction; 10] = [
+const CORRECTIONS: [Correction; 11] = [
     Correction {
         since: 16,
         may_change: Player::changes_raft,
@@ -70,6 +70,11 @@ const CORRECTIONS: [Correction; 10] = [
                 && player.has_command(|command| matches!(command, Command::Disk { .. }))
         },
         clause: "a follower whose disk is stuck now sends its clients away",
+    },
+    Correction {
+        since: 17,
+        may_change: |player| player.world().past.has_reset_after_crash,
+        clause: "the machine of a crashed server now resets a client's connection",
     },
 ];
 

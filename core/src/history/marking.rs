@@ -1,7 +1,7 @@
 //! Marks the recording that a student has handed in for a task, for the page and for `grade`.
 
 use super::{Goal, Player};
-use crate::script::parse_duration;
+use crate::script::{Setting, parse_duration};
 use crate::time::{Duration, Time};
 use crate::view::Scope;
 
@@ -137,8 +137,12 @@ fn advance_to(run: &mut Player, instant: Time) {
 /// The header and the commands of a recording, without the lines that depend on the release.
 fn steps(recording: &str) -> Vec<&str> {
     let is_step = |line: &&str| {
-        // An older recording implies this setting, and today's recording of the same set-up spells it out.
-        !matches!(*line, "" | "set behaviour-14 on")
+        // An older recording implies such a setting, and today's recording of the same set-up spells it out.
+        let setting = line.strip_prefix("set ").and_then(|rest| rest.parse().ok());
+        !line.is_empty()
+            && !setting
+                .as_ref()
+                .is_some_and(Setting::keeps_earlier_behaviour)
             && !matches!(line.split(' ').next(), Some("behaviour" | "expect" | "end"))
     };
     recording.lines().filter(is_step).collect()

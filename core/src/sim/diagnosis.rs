@@ -53,11 +53,13 @@ pub(super) enum Finding {
     },
     /// A snapshot has replaced a log that held so many direct writes which a later leader has overruled.
     Discarded(usize),
-    /// A packet between servers cannot cross its link, and its sender repeats it.
+    /// A packet cannot cross its link, and its sender repeats it.
     Stalled {
         message: Tag,
         cargo: Option<String>,
         why: Death,
+        /// Whether it would open a connection, and only the opposite direction of its link is cut.
+        is_way_back: bool,
         is_news: bool,
     },
     /// A client's handshake has met a cut link while the timeout of its session runs.
@@ -190,6 +192,10 @@ impl World {
     }
 }
 
+fn needs_both_directions(from: Endpoint, to: Endpoint) -> String {
+    format!("the link {from} → {to} is cut, and a connection needs both directions")
+}
+
 impl Explain for Diagnosis {
     fn what(&self) -> String {
         match &*self.0 {
@@ -240,14 +246,13 @@ impl Explain for Diagnosis {
                 format!("{leader} sent it the missing {}", entries(first.number(), through.number()))
             }
             Finding::Discarded(_) => "the snapshot replaces its log, and a later leader has committed other entries".into(),
+            Finding::Stalled { message, is_way_back: true, .. } => needs_both_directions(message.to, message.from),
             Finding::Stalled { message, why, .. } => why.reason(message.from, message.to),
             Finding::OtherTimeout { asked, granted, ticks } if granted < asked => {
                 format!("a server grants at most {ticks} ticks")
             }
             Finding::OtherTimeout { ticks, .. } => format!("a server grants at least {ticks} ticks"),
-            Finding::OneWay { client, server } => {
-                format!("the link {server} → {client} is cut, and a connection needs both directions")
-            }
+            Finding::OneWay { client, server } => needs_both_directions(server.into(), client.into()),
             Finding::Unreachable(_) => {
                 "it does not know that the link is cut. The wait uses up part of its session timeout".into()
             }

@@ -3,7 +3,7 @@
 //! Under Raft, servers send each other datagrams, which may be lost, doubled and reordered. Under
 //! Zab they talk over connections, as clients do with servers: these carry frames in order or
 //! break, as TCP does. Both kinds fly along links, and a cut link stops both at its middle, where
-//! the wall stands.
+//! the wall stands. A datagram is lost there, and a frame waits (see `stall`).
 
 pub(super) mod client_wires;
 mod flying;
@@ -365,12 +365,7 @@ impl Network {
     /// Whether the news that `from` has closed a connection is under way.
     fn is_closing(&self, connection: ConnectionId, from: Endpoint) -> bool {
         let mut latest_first = self.frames(connection, from).rev();
-        latest_first.any(|frame| {
-            matches!(
-                frame.body,
-                Body::Closed(_) | Body::Wire(_, peer_wires::Packet::Closed)
-            )
-        })
+        latest_first.any(|frame| frame.body.is_close())
     }
 
     /// A frame has left its lane: those behind it that were due wait no longer.

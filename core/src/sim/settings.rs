@@ -78,6 +78,9 @@ defaults! {
         /// Whether the run leaves out the corrections of behaviour 15, as older recordings need. A cut then breaks Zab's
         /// connections at once, a handshake may take two thirds of the session timeout, and no snapshot is skipped.
         pub behaviour_14: Compatibility = Compatibility(false),
+        /// Whether a cut loses the frames of a client's connection, as older recordings need. [`Self::behaviour_14`]
+        /// includes this.
+        pub behaviour_16: Compatibility = Compatibility(false),
     }
 }
 

@@ -58,8 +58,10 @@ pub(crate) struct Past {
     pub(super) conflicts: Arc<std::collections::VecDeque<super::zookeeper::conflicts::Conflict>>,
     /// Whether an operator has written a configuration file, which can split the cluster in two.
     pub(crate) has_files: bool,
-    /// Under Zab: the latest packet that was lost while it waited for its link.
+    /// The latest packet that was lost while it waited for its link.
     pub(crate) abandoned: Option<(MessageId, Abandonment)>,
+    /// Whether the machine of a crashed server has reset a client's connection, because its first close was lost.
+    pub(crate) has_reset_after_crash: bool,
     /// Under Raft: what each follower has missed while it was down or cut off.
     pub(super) missed: SortedMap<ServerId, super::catch_up::Missed>,
     /// Under Raft: the latest writes that servers have deleted, each with the server and its index there.
@@ -231,8 +233,7 @@ impl World {
         // A frame can be overdue, because it was held or waited behind another frame. It arrives or dies now.
         let at = at.max(self.now);
         match due {
-            Due::Message { slot, plan }
-                if cfg!(feature = "zab") && self.stall(at, slot as usize, plan).is_some() => {}
+            Due::Message { slot, plan } if self.stall(at, slot as usize, plan).is_some() => {}
             Due::Message { slot, plan } => match self.network.take_due(at, slot, plan) {
                 Some(Fate::Arrives(message)) => {
                     self.begin(at, message.cause);

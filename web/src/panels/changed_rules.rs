@@ -1,5 +1,6 @@
 //! Names each rule that is changed or switched off. The reader cannot dismiss these notices.
 
+use quorumscope_core::ids::Endpoint;
 use quorumscope_core::raft::Variant;
 use quorumscope_core::script::{Protocol, Script, Setting};
 use quorumscope_core::sim;
@@ -29,14 +30,24 @@ pub(crate) fn variant_notice(model: &Model) -> Html {
 }
 
 pub(crate) fn is_older_zab(model: &Model) -> bool {
-    model.has_behaviour_14() && model.player().header().protocol.has(Ability::Epochs)
+    let settings = model.player().world().settings();
+    settings.behaviour_14.0 && settings.protocol.has(Ability::Epochs)
 }
 
-/// Says that Zab runs as it did in an earlier release.
+/// Whether a client is cut off in a run that loses its messages there. Without such a cut, the older rule does not show.
+fn loses_frames(model: &Model) -> bool {
+    let mut cuts = model.player().world().network().cuts();
+    model.has_earlier_behaviour()
+        && cuts.any(|ends| !matches!(ends, (Endpoint::Server(_), Endpoint::Server(_))))
+}
+
+/// Says that a cut works as it did in an earlier release.
 pub(crate) fn behaviour_notice(model: &Model) -> Html {
     html! {
         if is_older_zab(model) {
             <p class="variant" data-behaviour="14"><b>{ "This is an older Zab (behaviour-14): " }</b>{ "a cut breaks Zab's connections at once. In ZooKeeper and in a new run, they outlast a short cut." }</p>
+        } else if loses_frames(model) {
+            <p class="variant" data-behaviour="16"><b>{ "This is an older network: " }</b>{ "a cut loses a client's messages. With TCP and in a new run, they wait for the link." }</p>
         }
     }
 }

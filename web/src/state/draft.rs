@@ -222,7 +222,8 @@ impl Draft {
 /// Takes the behaviour of an earlier release out of a header, with the setting that it implies.
 pub(crate) fn modernize(header: &mut Header) {
     header.behaviour = None;
-    (header.settings).retain(|setting| !matches!(setting, Setting::Behaviour14(_)));
+    (header.settings)
+        .retain(|setting| !matches!(setting, Setting::Behaviour14(_) | Setting::Behaviour16(_)));
 }
 
 fn field(line: &str, text: &'static str, usual: &str, value: String) -> Field {

@@ -178,8 +178,8 @@ fn is_doomed(view: &View, message: &MessageView) -> bool {
 
 /// Whether an answer or an event is on its way to a client. The clients' view does not slow down for the servers' own messages.
 pub(crate) fn reaches_client(view: &View) -> bool {
-    let mut messages = view.messages.iter();
-    messages
+    (view.messages.iter())
+        .filter(|message| !view.is_stalled(message))
         .any(|message| message.family != Family::Beat && matches!(message.to, Endpoint::Client(_)))
 }
 

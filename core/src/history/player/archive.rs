@@ -12,7 +12,7 @@ use super::variations::{Undone, is_same_cluster};
 use super::{MAX_BRANCHES, Player};
 use crate::digest::Digest;
 use crate::history::{Timed, figure};
-use crate::script::{self, Header, Script, Setting, Step};
+use crate::script::{self, Header, Script, Step};
 use crate::time::Time;
 use crate::view::digest_of;
 
@@ -213,8 +213,8 @@ impl Restorer {
         }
         figure::apply(&archive.source, &[]).map_err(|notice| notice.errors.join(" "))?;
         // A source that was written by hand names no behaviour, so the first branch tells how it has run.
-        let behaviour = Some(&Setting::Behaviour14(true))
-            .filter(|earlier| plans[0].header.settings.contains(earlier));
+        let behaviour =
+            (plans[0].header.settings.iter()).find(|setting| setting.keeps_earlier_behaviour());
         let player =
             Player::open_with(&archive.source, behaviour).map_err(|errors| errors.to_string())?;
         // The source gives the commands before the reader's first act.

@@ -271,6 +271,8 @@ settings! {
         "Which classic mistake the servers make";
     FastBacktracking "fast-backtracking" under PlainRaft: Switch in raft.algorithm.fast_backtracking,
         "Whether a leader skips whole terms after a rejection, where Figure 2 of the Raft paper lowers nextIndex by one: on or off";
+    Behaviour16 "behaviour-16" under Connections: Switch in behaviour_16,
+        "Whether a cut loses the messages on a client's connection, as it did up to release 0.1.7, which older recordings imply: on or off";
 }
 
 #[derive(Clone, Copy)]
@@ -296,6 +298,8 @@ enum Whose {
     Datagrams,
     /// ZooKeeper's service and the small systems that have clients.
     Clients,
+    /// The services whose clients have connections.
+    Connections,
     Snapshots,
     /// The services with locks.
     Locks,
@@ -313,7 +317,7 @@ const fn known(whose: &[Whose]) -> Known {
         ] => Known::Under(Protocol::Raft),
         [Whose::Zab, ..] => Known::Under(Protocol::Zab),
         [
-            Whose::Service | Whose::Clients | Whose::Snapshots | Whose::Locks,
+            Whose::Service | Whose::Clients | Whose::Connections | Whose::Snapshots | Whose::Locks,
             ..,
         ] => Known::ToService,
         [Whose::System(system), ..] => Known::Under(Protocol::Of(*system)),
@@ -334,6 +338,7 @@ fn applies_to(whose: &[Whose], protocol: Protocol) -> bool {
         [Whose::Datagrams] => protocol.has(Ability::Datagrams),
         [Whose::PlainRaft] => protocol.runs_raft() && protocol.has(Ability::Znodes),
         [Whose::Clients] => protocol.has(Ability::Clients),
+        [Whose::Connections] => protocol.has(Ability::ClientConnections),
         [Whose::Campaigns] => protocol.has(Ability::Campaigns),
         [Whose::Snapshots] => protocol.has(Ability::Snapshots),
         [Whose::Locks] => [Ability::Znodes, Ability::Revisions, Ability::SessionLeases]
@@ -343,7 +348,22 @@ fn applies_to(whose: &[Whose], protocol: Protocol) -> bool {
     }
 }
 
+/// Each setting that brings back an earlier release, with the last behaviour that implies it. The oldest comes first, and
+/// includes the later ones.
+const EARLIER_BEHAVIOURS: [(u32, Setting); 2] = [
+    (14, Setting::Behaviour14(true)),
+    (16, Setting::Behaviour16(true)),
+];
+
 impl Setting {
+    /// Whether it makes a run behave as in an earlier release.
+    #[doc(hidden)]
+    pub fn keeps_earlier_behaviour(&self) -> bool {
+        EARLIER_BEHAVIOURS
+            .iter()
+            .any(|(_, setting)| setting == self)
+    }
+
     /// The servers that the setting mainly belongs to. Small systems share some settings: see [`Self::applies_to`].
     pub const fn known(&self) -> Known {
         known(self.whose())
@@ -437,9 +457,18 @@ impl Header {
 
     /// The setting that makes an older recording run as it did, unless the header needs none or has its own.
     pub(in crate::script) fn implied_setting(&self) -> Option<Setting> {
-        let implied = Setting::Behaviour14(true);
-        let is_set = (self.settings.iter()).any(|own| matches!(own, Setting::Behaviour14(_)));
-        (self.behaviour? <= 14 && implied.applies_to(self.protocol) && !is_set).then_some(implied)
+        let behaviour = self.behaviour?;
+        for (last, implied) in &EARLIER_BEHAVIOURS {
+            let mut own = self.settings.iter();
+            match own.find(|own| own.name() == implied.name()) {
+                Some(own) if own == implied => return None,
+                None if behaviour <= *last && implied.applies_to(self.protocol) => {
+                    return Some(*implied);
+                }
+                _ => {}
+            }
+        }
+        None
     }
 
     /// What a world is made of that begins as this header says.

@@ -12,7 +12,7 @@ use crate::random::Bits;
 use crate::sim::Settings;
 use crate::time::{Duration, Time};
 
-/// A client library without I/O. A cut link drops frames silently, so the client needs a timeout of its own.
+/// A client library without I/O. A cut link holds frames up silently, so the client needs a timeout of its own.
 pub(crate) trait Client<S: Service>: Value {
     fn start(start: ClientStart<'_>, cx: &mut ClientContext<'_, S>) -> Self;
     fn step(&mut self, input: ClientInput<S>, cx: &mut ClientContext<'_, S>);

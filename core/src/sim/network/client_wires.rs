@@ -1,6 +1,13 @@
 //! The connections between clients and their servers: frames arrive in order, until one is lost or an end closes.
+//!
+//! A frame waits at a cut (see `stall`) as long as either end is open. So a write can still arrive after its client has
+//! given up, because a machine goes on repeating what a process wrote before it closed its socket. A connection is
+//! established only when its first frame reaches the server's machine, and that needs both directions of the link.
+//! Until then, everything is lost when the client gives up. Acknowledgements are not simulated, so a one-way cut leaves
+//! the other direction of an established connection open.
 
 use super::in_flight::{Body, Death, InFlight, Parcel};
+use crate::digest::HashedIfSet;
 use crate::ids::{ClientId, ConnectionId, Endpoint, EventId, ServerId};
 use crate::machine::{ClientInput, FrameKind, Input, PeerMessage};
 use crate::sim::world::World;
@@ -14,11 +21,22 @@ pub(in crate::sim) struct Wire {
     client_open: bool,
     server_open: bool,
     torn: bool,
+    /// Whether no frame has reached the server's machine yet. Only runs whose frames wait at a cut keep track of that.
+    is_dialling: HashedIfSet<bool>,
 }
 
 impl Wire {
     pub(in crate::sim) fn is_open_for_client(self) -> bool {
         self.client_open
+    }
+
+    /// Whether an end still has the connection. The server's end does not exist while the client dials.
+    const fn is_in_use(self) -> bool {
+        self.client_open || self.server_open && !self.is_dialling.0
+    }
+
+    fn ends(self) -> [Endpoint; 2] {
+        [self.client.into(), self.server.into()]
     }
 }
 
@@ -35,6 +53,7 @@ impl World {
             client_open: true,
             server_open: true,
             torn: false,
+            is_dialling: HashedIfSet(self.repeats_frames()),
         };
         self.wires.insert(connection, wire);
     }
@@ -44,8 +63,7 @@ impl World {
         let Some(wire) = self.wires.get(&connection) else {
             return;
         };
-        let ends = [wire.client.into(), wire.server.into()];
-        self.send_over_wire(connection, ends, body, cause);
+        self.send_over_wire(connection, wire.ends(), body, cause);
     }
 
     pub(in crate::sim) fn send_to_client(
@@ -83,7 +101,11 @@ impl World {
             return;
         };
         wire.client_open = false;
+        let wire = *wire;
         self.send_to_server(connection, Body::Closed(connection));
+        if !wire.is_in_use() {
+            self.abandon_frames(connection, wire, wire.client.into());
+        }
     }
 
     pub(in crate::sim) fn server_closes(
@@ -92,25 +114,64 @@ impl World {
         cause: Option<EventId>,
     ) {
         self.send_to_client(connection, Body::Closed(connection), cause);
-        if let Some(wire) = self.wires.get_mut(&connection) {
-            wire.server_open = false;
+        let Some(wire) = self.wires.get_mut(&connection) else {
+            return;
+        };
+        wire.server_open = false;
+        let wire = *wire;
+        if !wire.is_in_use() {
+            self.abandon_frames(connection, wire, wire.server.into());
+        }
+    }
+
+    /// Whether an end still has the connection, so that its frames wait at a cut.
+    pub(super) fn is_in_use(&self, connection: ConnectionId) -> bool {
+        let wire = self.wires.get(&connection);
+        wire.is_some_and(|wire| wire.is_in_use())
+    }
+
+    /// Whether a frame cannot establish its connection, because the server's answer would run into a cut.
+    pub(super) fn lacks_way_back(&self, frame: &InFlight) -> bool {
+        let is_dialling = |wire: &Wire| wire.is_dialling.0;
+        matches!(frame.from, Endpoint::Client(_))
+            && self.network.is_cut(frame.to, frame.from)
+            && (frame.connection())
+                .and_then(|connection| self.wires.get(&connection))
+                .is_some_and(is_dialling)
+    }
+
+    /// The connection has ended because of `culprit`, so the frames that wait at a cut are lost.
+    fn abandon_frames(&mut self, connection: ConnectionId, wire: Wire, culprit: Endpoint) {
+        let cause = self.abandonment_by(culprit);
+        for end in wire.ends() {
+            (self.network).abandon_stalled(self.now, connection, end, cause, &mut self.queue);
         }
     }
 
     /// A server went down: what it had sent its clients and is still under way is lost, and each
     /// learns that the connection is gone.
     pub(in crate::sim) fn break_connections_of(&mut self, server: ServerId) {
+        // The machine knows nothing of a handshake that waits at a cut.
+        let is_unknown = |connection, wire: &Wire| {
+            let mut frames = self.network.frames(connection, wire.client.into());
+            wire.is_dialling.0 && frames.any(InFlight::is_stalled)
+        };
         let broken: Vec<ConnectionId> = self
             .wires
             .iter()
             .filter(|(_, wire)| wire.server == server && wire.server_open)
+            .filter(|(connection, wire)| !is_unknown(**connection, wire))
             .map(|(connection, _)| *connection)
             .collect();
         for connection in broken {
             for frame in self.network.take_frames(connection, server.into()) {
-                let place = frame.place(self.now);
-                self.network
-                    .bury(self.now, frame.tag(), place, Death::ConnectionClosed);
+                let (place, why) = (frame.place(self.now), Death::ConnectionClosed);
+                // The story has said that the frame waits, so it tells of its end, too.
+                if frame.is_stalled() {
+                    self.note_death(frame.tag(), place, why, || frame.body.cargo());
+                } else {
+                    self.network.bury(self.now, frame.tag(), place, why);
+                }
             }
             let cause = self.origin();
             self.server_closes(connection, cause);
@@ -119,12 +180,37 @@ impl World {
 
     /// A frame was lost: nothing that follows it on its connection can be delivered in order.
     pub(in crate::sim) fn break_connection_of(&mut self, lost: &InFlight) {
-        if !matches!(lost.body, Body::Closed(_) | Body::Wire(..))
-            && let Some(wire) = lost.connection().and_then(|it| self.wires.get_mut(&it))
-        {
-            wire.torn = true;
+        let Some(connection) = lost.connection() else {
+            return;
+        };
+        let Some(wire) = self.wires.get_mut(&connection) else {
+            return self.break_wire_of(lost);
+        };
+        wire.torn |= !lost.body.is_close();
+        let wire = *wire;
+        if !lost.body.is_close() && lost.is_stalled() {
+            self.time_out_sender(connection, wire, lost);
+        } else if lost.body.is_close() && self.repeats_frames() && !wire.is_in_use() {
+            self.forget_connection(connection, lost.from);
         }
-        self.break_wire_of(lost);
+    }
+
+    /// A sender that has repeated a frame in vain gets a timeout from its socket, unless it has closed that already.
+    fn time_out_sender(&mut self, connection: ConnectionId, wire: Wire, lost: &InFlight) {
+        let mut news = lost.clone();
+        (news.from, news.to) = (lost.to, lost.from);
+        news.body = Body::Closed(connection);
+        match lost.from {
+            Endpoint::Server(server) if wire.server_open => {
+                self.server_closes(connection, self.origin());
+                self.arrive_at_server(server, wire, news);
+            }
+            Endpoint::Client(client) if wire.client_open => {
+                self.client_closes(connection);
+                self.arrive_at_client(client, wire, news);
+            }
+            _ => {}
+        }
     }
 
     /// A frame, or the news that the other end has closed, arrives.
@@ -139,6 +225,15 @@ impl World {
             self.reset(connection);
             return self.die(&message, Death::ConnectionClosed);
         }
+        // TCP opens a connection only if the server's answer gets back, so the process never sees this frame.
+        if !message.body.is_close() && self.lacks_way_back(&message) {
+            return self.die(&message, Death::ConnectionClosed);
+        }
+        if matches!(message.to, Endpoint::Server(_))
+            && let Some(wire) = self.wires.get_mut(&connection)
+        {
+            wire.is_dialling.0 = false;
+        }
         let lane = message.lane();
         match message.to {
             Endpoint::Server(server) => self.arrive_at_server(server, wire, message),
@@ -152,14 +247,16 @@ impl World {
         match message.body {
             Body::ToServer(..) | Body::Peer(_) if !up => {
                 // The machine answers for the process that is not there.
-                if let Some(connection) = message.connection() {
+                if !wire.server_open {
+                    self.past.has_reset_after_crash |= self.repeat_close(&message);
+                } else if let Some(connection) = message.connection() {
                     let cause = self.origin();
                     self.server_closes(connection, cause);
                 }
                 self.die(&message, Death::DeadServer);
             }
             Body::ToServer(..) | Body::Peer(_) if !wire.server_open => self.refuse_frame(&message),
-            // TCP opens a connection only if the server's answer gets back, so the process never sees this handshake.
+            // ZooKeeper's handshake needs both directions even in a run whose frames do not wait.
             Body::ToServer(_, ref frame)
                 if frame.kind() == FrameKind::Connect
                     && self.network.is_cut(message.to, message.from) =>
@@ -175,7 +272,7 @@ impl World {
                 self.input(server, Input::Frame { connection, frame });
             }
             Body::Closed(connection) => {
-                self.forget_connection(connection);
+                self.forget_connection(connection, message.from);
                 if up && wire.server_open {
                     self.input(server, Input::Disconnected(connection));
                 }
@@ -185,7 +282,7 @@ impl World {
     }
 
     fn arrive_at_client(&mut self, client: ClientId, wire: Wire, message: InFlight) {
-        if self.arrive_at_socket(wire, &message.body) {
+        if self.arrive_at_socket(wire, &message) {
             return;
         }
         if cfg!(feature = "zab") && self.drop_lost_reply(client, &message) {
@@ -203,7 +300,7 @@ impl World {
                 self.reach_process(client, ClientInput::frame(connection, frame));
             }
             Body::Closed(connection) => {
-                self.forget_connection(connection);
+                self.forget_connection(connection, message.from);
                 if wire.client_open
                     && let Some(machine) = self.clients.get(&client)
                 {
@@ -214,38 +311,46 @@ impl World {
         }
     }
 
-    /// A frame reaches an end that is closed. That end says so again: what it said when it closed may be lost.
+    /// A frame reaches an end that is closed.
     fn refuse_frame(&mut self, late: &InFlight) {
-        if let Some(connection) = late.connection()
-            && !self.network.is_closing(connection, late.to)
-        {
-            let (ends, cause) = ([late.to, late.from], self.origin());
-            self.send_over_wire(connection, ends, Body::Closed(connection), cause);
-        }
+        self.repeat_close(late);
         self.die(late, Death::ConnectionClosed);
+    }
+
+    /// A closed end answers a frame with a reset, unless its close is still under way. Returns whether it has.
+    fn repeat_close(&mut self, late: &InFlight) -> bool {
+        let is_unaware = |connection: &ConnectionId| !self.network.is_closing(*connection, late.to);
+        let Some(connection) = late.connection().filter(is_unaware) else {
+            return false;
+        };
+        let (ends, cause) = ([late.to, late.from], self.origin());
+        self.send_over_wire(connection, ends, Body::Closed(connection), cause);
+        true
     }
 
     /// Both ends are told that the connection is of no use any more.
     pub(in crate::sim) fn reset(&mut self, connection: ConnectionId) {
         let cause = self.origin();
-        self.server_closes(connection, cause);
-        self.client_closes(connection);
+        self.send_to_client(connection, Body::Closed(connection), cause);
+        self.send_to_server(connection, Body::Closed(connection));
         if let Some(wire) = self.wires.get_mut(&connection) {
             // Each end is still to hear of it.
             (wire.client_open, wire.server_open) = (true, true);
         }
     }
 
-    pub(in crate::sim) fn forget_connection(&mut self, connection: ConnectionId) {
-        let Some(wire) = self.wires.get(&connection) else {
+    /// The close that `closer` has sent is no longer under way.
+    pub(in crate::sim) fn forget_connection(&mut self, connection: ConnectionId, closer: Endpoint) {
+        let Some(wire) = self.wires.get(&connection).copied() else {
             return;
         };
-        let ends = [Endpoint::Client(wire.client), Endpoint::Server(wire.server)];
+        let ends = wire.ends();
         // The other end's own farewell may still be under way.
         let under_way = ends
             .iter()
             .any(|end| self.network.is_closing(connection, *end));
         if !under_way {
+            self.abandon_frames(connection, wire, closer);
             self.wires.remove(&connection);
             for end in ends {
                 self.network.clear_connection(connection, end);

@@ -3,7 +3,7 @@
 use super::messages::BodyKind;
 use super::peer_wires::{Packet, PeerWire};
 use crate::digest::{HashedIfSet, Unhashed};
-use crate::ids::{ConnectionId, Endpoint, EventId, MessageId, ServerId};
+use crate::ids::{ConnectionId, Endpoint, EventId, MessageId};
 use crate::machine::{PeerMessage, ToClient, ToServer};
 use crate::time::Time;
 
@@ -20,6 +20,13 @@ pub enum Body {
     Closed(ConnectionId),
     /// From server to server, over a connection.
     Wire(PeerWire, Packet),
+}
+
+impl Body {
+    /// Whether it is the news that its sender has closed a connection.
+    pub(crate) const fn is_close(&self) -> bool {
+        matches!(self, Self::Closed(_) | Self::Wire(_, Packet::Closed))
+    }
 }
 
 /// Why a message died.
@@ -42,8 +49,8 @@ pub enum Death {
 /// Why a packet that has waited for its link is lost after all.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Abandonment {
-    Crashed(ServerId),
-    GaveUp(ServerId),
+    Crashed(Endpoint),
+    GaveUp(Endpoint),
 }
 
 /// A message on its way.
@@ -70,7 +77,7 @@ pub struct InFlight {
     pub(in crate::sim) plan: u32,
     /// See [`Self::is_stalled`].
     pub(in crate::sim) stalled: HashedIfSet<bool>,
-    /// Set when a server leaves the connection of a stalled packet. Only the story reads it.
+    /// Set when an end leaves the connection of a stalled packet. Only the story reads it.
     pub(super) abandoned: Unhashed<Option<Abandonment>>,
 }
 

@@ -13,7 +13,7 @@
 
 use std::collections::VecDeque;
 
-use super::in_flight::{Abandonment, Body, Death, InFlight, Parcel};
+use super::in_flight::{Body, Death, InFlight, Parcel};
 use crate::ids::{ConnectionId, Endpoint, EventId, ServerId};
 use crate::machine::{Input, PeerMessage};
 use crate::sim::node::Waiting;
@@ -115,11 +115,7 @@ impl World {
     /// The end leaves what it is on: that, if it was anything.
     fn leave_wire(&mut self, end: PeerEnd) -> Option<Hold> {
         let hold = self.peer_wires.ends.remove(&end)?;
-        let cause = if self.nodes[end.me.position()].is_up() {
-            Abandonment::GaveUp(end.me)
-        } else {
-            Abandonment::Crashed(end.me)
-        };
+        let cause = self.abandonment_by(end.me.into());
         let mut abandon = |from: ServerId| {
             let queue = &mut self.queue;
             (self.network).abandon_stalled(self.now, hold.connection, from.into(), cause, queue);

@@ -32,18 +32,36 @@ impl World {
         })
     }
 
-    /// Explains a handshake that is lost at a cut, or that has reached its server's machine although the way back is cut.
+    /// Explains a handshake that meets a cut, or that has reached its server's machine although the way back is cut.
     pub(in crate::sim) fn diagnose_handshake(&self, fact: &Fact) -> Option<(ClientId, Finding)> {
-        let Fact::World(WorldFact::MessageDied {
-            kind: BodyKind::Frame(FrameKind::Connect | FrameKind::Connected),
-            from,
-            to,
-            why,
-            ..
-        }) = *fact
-        else {
-            return None;
+        let (kind, from, to, why) = match *fact {
+            Fact::Diagnosis(ref finding) => {
+                let (message, _, why) = finding.stalled()?;
+                (message.kind, message.from, message.to, why)
+            }
+            // A handshake that has waited was explained when it began to wait.
+            Fact::World(WorldFact::MessageDied {
+                message,
+                kind,
+                from,
+                to,
+                why,
+                ..
+            }) if self
+                .past
+                .abandoned
+                .is_none_or(|(abandoned, _)| abandoned != message) =>
+            {
+                (kind, from, to, why)
+            }
+            _ => return None,
         };
+        if !matches!(
+            kind,
+            BodyKind::Frame(FrameKind::Connect | FrameKind::Connected)
+        ) {
+            return None;
+        }
         let ((Endpoint::Client(client), Endpoint::Server(server))
         | (Endpoint::Server(server), Endpoint::Client(client))) = (from, to)
         else {

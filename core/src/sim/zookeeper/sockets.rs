@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 use crate::ids::{ClientId, ConnectionId, ServerId};
 use crate::sim::faults::Impossible;
 use crate::sim::network::client_wires::Wire;
-use crate::sim::network::in_flight::Body;
+use crate::sim::network::in_flight::{Body, InFlight};
 use crate::sim::world::World;
 use crate::zookeeper::frame::{ToClient, ToServer};
 
@@ -63,7 +63,8 @@ impl World {
     }
 
     /// Something arrives at the client's end of a socket; whether it is one.
-    pub(in crate::sim) fn arrive_at_socket(&mut self, wire: Wire, body: &Body) -> bool {
+    pub(in crate::sim) fn arrive_at_socket(&mut self, wire: Wire, message: &InFlight) -> bool {
+        let body = &message.body;
         let (Body::ToClient(connection, _) | Body::Closed(connection)) = body else {
             return false;
         };
@@ -77,7 +78,7 @@ impl World {
             }
             Body::Closed(_) => {
                 socket.is_closed = true;
-                self.forget_connection(connection);
+                self.forget_connection(connection, message.from);
             }
             _ => {}
         }

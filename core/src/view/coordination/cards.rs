@@ -77,6 +77,9 @@ impl CardView {
 impl WatchStatus {
     /// The status of a watch whose event is in this message.
     pub(crate) fn firing(message: &InFlight, now: Time) -> Self {
+        if message.is_stalled() {
+            return Self::Stalled;
+        }
         let whole = message.arrives.since(message.sent).as_micros().max(1);
         Self::Firing((100 * now.since(message.sent).as_micros() / whole).min(100) as u8)
     }

@@ -118,7 +118,8 @@ impl Trail {
         let card = |arrow: &Arrow| view.clients.iter().find(|card| card.id == arrow.client);
         let of = |way| self.arrows.iter().filter(move |arrow| arrow.way == way);
         let is_firing = |card: &CardView| {
-            (card.watches.iter()).any(|watch| matches!(watch.status, WatchStatus::Firing(_)))
+            (card.watches.iter())
+                .any(|watch| matches!(watch.status, WatchStatus::Firing(_) | WatchStatus::Stalled))
         };
         let deleted = || {
             let owned = of(Way::Owned).next()?;

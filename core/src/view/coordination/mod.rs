@@ -282,6 +282,8 @@ pub enum WatchStatus {
     Fired,
     /// The client still counts on it, but no server holds it for the client's connection.
     Lost,
+    /// Its event waits at a cut link.
+    Stalled,
 }
 
 /// An event in a client's inbox.

@@ -156,7 +156,9 @@ pub fn claims_of(world: &World, view: &CoordinationView) -> Vec<Claim> {
             .windows(2)
             .find_map(|pair| next_in_queue(&pair[0], &pair[1])),
         watches().find_map(|(card, watch)| match watch.status {
-            WatchStatus::Firing(_) => Some(Claim::Firing(card.id, watch.path.clone())),
+            WatchStatus::Firing(_) | WatchStatus::Stalled => {
+                Some(Claim::Firing(card.id, watch.path.clone()))
+            }
             WatchStatus::Lost => Some(Claim::LostWatch(card.id, watch.path.clone())),
             WatchStatus::Held(_) | WatchStatus::Fired => None,
         }),

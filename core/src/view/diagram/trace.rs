@@ -69,7 +69,8 @@ impl Diagram {
     }
 
     fn take_stalled(&mut self, world: &World) {
-        if world.repeats_packets() {
+        let has_cuts = world.network().cuts().next().is_some();
+        if world.repeats_packets() || has_cuts || !self.stalled.is_empty() {
             self.stalled = world.network().stalled().collect();
             self.reach(self.to);
         }

@@ -194,8 +194,9 @@ impl<'a> Health<'a> {
         let is_stopped = move |message: &InFlight| {
             message.held
                 || message.is_stalled() && !has_failed(message.from)
-                // A close can wait for as long as its link is cut.
-                || message.is_stalled() && matches!(message.body, Body::Wire(_, Packet::Closed))
+                // A close, and a frame of a client's connection, can wait for as long as its link is cut.
+                || message.is_stalled()
+                    && (message.body.is_close() || !matches!(message.body, Body::Wire(..)))
                 || message.is_doomed()
                     && !self.carries(message.from, message.to)
                     && !has_failed(message.from)

@@ -310,6 +310,7 @@ fn words(kind: Kind<'_>) -> (&'static str, String, String) {
             ("co-watch", format!("watch at {server}"), server.to_string())
         }
         Kind::Watch(WatchStatus::Firing(_)) => ("co-firing", "watch fires".into(), "fires".into()),
+        Kind::Watch(WatchStatus::Stalled) => ("co-firing", "event waits".into(), "waits".into()),
         Kind::Watch(WatchStatus::Lost) => ("co-lost", "watch lost".into(), "lost".into()),
         Kind::Watch(_) => ("co-fired", "watch fired".into(), "fired".into()),
     }
@@ -388,16 +389,17 @@ fn connector(
         _ => (Some(name), None, None),
     };
     let is_quiet = labels.has_action && kind.rank() > 0;
-    let event = match kind {
-        Kind::Watch(WatchStatus::Firing(percent)) => {
-            let share = f64::from(percent) / 100.0;
-            Some(translate(
-                bezier([start, bend, bend, end - 8.0], share),
-                bezier([from.1, from.1, to.1, to.1], share),
-            ))
-        }
+    let travelled = match kind {
+        Kind::Watch(WatchStatus::Firing(percent)) => Some(f64::from(percent) / 100.0),
+        Kind::Watch(WatchStatus::Stalled) => Some(0.5),
         _ => None,
     };
+    let event = travelled.map(|share| {
+        translate(
+            bezier([start, bend, bend, end - 8.0], share),
+            bezier([from.1, from.1, to.1, to.1], share),
+        )
+    });
     html! {
         <g key={format!("{}{path} {class} {twins}", client.id)} class={classes!("co-line", class, is_quiet.then_some("co-standing"), client_class(client.id))} role="img" data-line={line} data-trace={trace}>
             { title(&description) }

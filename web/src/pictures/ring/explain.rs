@@ -341,10 +341,12 @@ fn of_message(view: &View, message: &MessageView) -> String {
     let when = if message.held {
         "is held back".to_owned()
     } else if view.is_stalled(message) {
-        format!(
-            "is repeated until the link recovers or {} gives up",
-            message.from
-        )
+        match (message.from, message.to) {
+            (sender @ Endpoint::Server(_), Endpoint::Server(_)) => {
+                format!("is repeated until the link recovers or {sender} gives up")
+            }
+            _ => "is repeated until the link recovers or the connection ends".to_owned(),
+        }
     } else {
         let left = message.arrives.since(view.time).as_micros();
         format!("arrives in {}\u{a0}ms", left.div_ceil(1_000))

@@ -235,7 +235,7 @@ impl Model {
     /// and stays as it is.
     pub(crate) fn without_inherited(&self, text: &str) -> String {
         match script::parse(text) {
-            Ok(mut script) if script.steps.is_empty() && self.has_behaviour_14() => {
+            Ok(mut script) if script.steps.is_empty() && self.has_earlier_behaviour() => {
                 modernize(&mut script.header);
                 script.to_string()
             }
@@ -243,9 +243,9 @@ impl Model {
         }
     }
 
-    /// Whether the run has the setting that recordings of release 0.1.5 and earlier imply.
-    pub(crate) fn has_behaviour_14(&self) -> bool {
-        (self.player.header().settings).contains(&Setting::Behaviour14(true))
+    /// Whether the run has a setting that the recordings of an earlier release imply.
+    pub(crate) fn has_earlier_behaviour(&self) -> bool {
+        (self.player.header().settings.iter()).any(Setting::keeps_earlier_behaviour)
     }
 
     /// The header of a next run with empty logs. Of the settings that a scenario has brought, only changed rules stay.

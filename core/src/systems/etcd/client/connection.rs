@@ -170,7 +170,7 @@ impl Client {
         }
     }
 
-    /// A cut link drops frames silently, so a client that expects something probes a silent server, as gRPC does.
+    /// A cut link holds frames up silently, so a client that expects something probes a silent server, as gRPC does.
     pub(super) fn next_link_due(&self) -> Option<Time> {
         let patience = self.timing.election + self.link.round_trip;
         match self.link.phase {

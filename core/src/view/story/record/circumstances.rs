@@ -96,7 +96,7 @@ impl Circumstance {
     /// The circumstances that a world still shows shortly after a record.
     pub(crate) fn in_world(world: &World, record: &Record) -> Option<Self> {
         if let Fact::World(WorldFact::MessageDied { message, .. }) = record.fact {
-            let (abandoned, cause) = world.past.abandoned.filter(|_| cfg!(feature = "zab"))?;
+            let (abandoned, cause) = world.past.abandoned?;
             return (abandoned == message).then_some(Self::Abandoned(cause));
         }
         match (&record.fact, record.who?) {

@@ -24,11 +24,11 @@ impl Circumstance {
     pub(super) fn why(&self, record: &Record) -> Option<String> {
         let who = listed(record.who.as_slice());
         Some(match self {
-            Self::Abandoned(Abandonment::Crashed(server)) => {
-                format!("{server} crashed before the link recovered")
+            Self::Abandoned(Abandonment::Crashed(end)) => {
+                format!("{end} crashed before the link recovered")
             }
-            Self::Abandoned(Abandonment::GaveUp(server)) => {
-                format!("{server} gave up on the connection before the link recovered")
+            Self::Abandoned(Abandonment::GaveUp(end)) => {
+                format!("{end} gave up on the connection before the link recovered")
             }
             Self::Loses(learner, first, last) => {
                 let lost = transactions(*first, *last);
