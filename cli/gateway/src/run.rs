@@ -239,7 +239,7 @@ impl Run {
         Ok(resolved)
     }
 
-    /// Closes a socket that has lost a frame, once its link is whole again. TCP would send the frame again, so a
+    /// Closes a socket that has lost a frame, as at a cut under `behaviour-16`, once its link is whole again. TCP would send the frame again, so a
     /// program may wait for the answer without ever sending another.
     fn close_if_broken(&mut self, id: ClientId) {
         let (Some(link), Some(node)) = (self.links.get(&id), self.world.client(id)) else {

@@ -35,7 +35,7 @@ impl fmt::Debug for Digest {
 }
 
 /// An index or a cursor that only saves work. Digests leave it out.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Unhashed<T>(pub(crate) T);
 
 impl<T> Hash for Unhashed<T> {

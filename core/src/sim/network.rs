@@ -484,6 +484,10 @@ impl Network {
     pub(super) fn heal(&mut self, from: Endpoint, to: Endpoint, queue: &mut Queue) -> bool {
         let was_cut = self.cuts.remove(&(from, to));
         self.reported_cuts.remove(&(from, to));
+        // A client's handshake is reported in its own direction, even if only the way back is cut.
+        if matches!(to, Endpoint::Client(_)) && !self.is_cut(to, from) {
+            self.reported_cuts.remove(&(to, from));
+        }
         for slot in self.slots_between(from, to) {
             let message = &mut self.flying[slot];
             if message.loss.is_some_and(|loss| loss.why == Death::Cut) && !message.is_stalled() {

@@ -32,6 +32,14 @@ const CASES: &[(&str, &str)] = &[
         "protocol zab; servers 4; set observers 1; wait 500ms; reconfigure S2 S3 S4 learner S1; until message ACK S2 -> S3; drop ACK S2 -> S3; wait 5s",
         "S2 joins only when a majority of its voters name S3 as their leader, but S4 is still an observer.",
     ),
+    (
+        "servers 3; timeout S1; wait 200ms; pause S2; transfer S1 -> S2; wait 10ms",
+        "S2 is paused",
+    ),
+    (
+        "protocol zab; servers 3; wait 500ms; client A open S1 timeout 2s; wait 200ms; cut S1 -> A; client A create /a; wait 200ms",
+        "the link between A and S1 is cut",
+    ),
     ("servers 1; until leader; crash S1", "No server is running."),
     (
         "servers 3; set no-op off; wait 1s; request S1; until S2 log 1; crash S1; timeout S2; wait 1s",

@@ -311,8 +311,8 @@ fn a_socket_that_was_opened_during_a_cut_does_not_stay_silent_after_the_heal() {
             std::thread::yield_now();
         }
         ensemble.run("heal A");
-        assert_closed(&mut program);
-        Client::connect(own[0], None).unwrap();
+        let welcome = program.frame().unwrap();
+        assert_ne!(welcome[8..16], [0; 8], "the handshake opens a session");
         ensemble.finish();
     }
 }

@@ -9,6 +9,7 @@ use super::{AC2CF1B, assert_extends, json};
 fn released_scenarios_run_as_they_did() {
     // This release's digests cover all internal state, so they also notice a packet that waits at a cut.
     let with_cuts = [
+        "scenarios/late-confirmation.scope",
         "scenarios/zab-committed-untold.scope",
         "scenarios/zab-leader-behind.scope",
         "scenarios/zab-paper-figure-1.scope",

@@ -43,6 +43,14 @@ const CORRECTED: [&str; 5] = [
     "scenarios/zab-truncated.scope",
 ];
 
+/// The scenarios in which a client's frame meets a cut. They run as they did with `set behaviour-16 on`.
+const WITH_CUT_CLIENTS: [&str; 4] = [
+    "scenarios/etcd-watch-resumes.scope",
+    "scenarios/lock-fencing.scope",
+    "scenarios/zab-leader-behind.scope",
+    "scenarios/zab-minority-leader.scope",
+];
+
 fn scratch(name: &str) -> PathBuf {
     Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("released-{name}"))
 }
@@ -188,6 +196,7 @@ impl Release {
             .collect();
         let mut corrected = corrected.to_vec();
         corrected.sort_unstable();
+        corrected.dedup();
         assert_eq!(changed, corrected, "{out}");
         let notice = format!("release {release_name} then");
         assert_eq!(out.matches(&notice).count(), corrected.len());

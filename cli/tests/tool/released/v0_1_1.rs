@@ -11,7 +11,7 @@ use super::{V0_1_1, json, scratch};
 
 #[test]
 fn released_scenarios_run_as_they_did() {
-    V0_1_1.assert_scenarios(99, &["scenarios/zab-leader-behind.scope"], "0.1.1");
+    V0_1_1.assert_scenarios(99, &super::WITH_CUT_CLIENTS, "0.1.1");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use super::{V0_1_5, scratch};
 
 #[test]
 fn released_scenarios_run_as_they_did() {
-    V0_1_5.assert_scenarios(100, &[], "0.1.5");
+    V0_1_5.assert_scenarios(100, &super::WITH_CUT_CLIENTS, "0.1.5");
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 
-use super::{V0_1_7, json, scratch};
+use super::{V0_1_7, WITH_CUT_CLIENTS, json, scratch};
 #[cfg(unix)]
 use crate::course::folder;
 #[cfg(unix)]
@@ -28,7 +28,29 @@ fn last_view(script: &Path) -> Value {
 
 #[test]
 fn released_scenarios_run_as_they_did() {
-    V0_1_7.assert_changed_scenarios(111, &["scenarios/lock-without-herd.scope"], "0.1.7");
+    let changed = [
+        &WITH_CUT_CLIENTS[..],
+        &["scenarios/lock-without-herd.scope"],
+    ]
+    .concat();
+    V0_1_7.assert_changed_scenarios(111, &changed, "0.1.7");
+}
+
+#[test]
+fn a_setting_brings_back_the_scenarios_whose_clients_are_cut_off() {
+    let folder = scratch("behaviour-16");
+    fs::create_dir_all(folder.join("scenarios")).unwrap();
+    for scenario in WITH_CUT_CLIENTS {
+        let script = V0_1_7.read(scenario);
+        let older = script.replacen("\nuntil ", "\nset behaviour-16 on\nuntil ", 1);
+        fs::write(folder.join(scenario), older).unwrap();
+    }
+    let mut check = V0_1_7.command(&format!("check {} --against", WITH_CUT_CLIENTS.join(" ")));
+    check.arg(V0_1_7.folder().join("scenario-digests.json"));
+    let output = check.current_dir(folder).output().unwrap();
+    let out = String::from_utf8(output.stdout).unwrap();
+    let passed = out.lines().filter(|line| line.starts_with("ok"));
+    assert_eq!(passed.count(), WITH_CUT_CLIENTS.len(), "{out}");
 }
 
 #[test]

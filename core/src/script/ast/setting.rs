@@ -298,7 +298,7 @@ enum Whose {
     Datagrams,
     /// ZooKeeper's service and the small systems that have clients.
     Clients,
-    /// The services whose clients have connections.
+    /// The services with locks, and Chord. The clients of the other systems send datagrams.
     Connections,
     Snapshots,
     /// The services with locks.
@@ -338,7 +338,9 @@ fn applies_to(whose: &[Whose], protocol: Protocol) -> bool {
         [Whose::Datagrams] => protocol.has(Ability::Datagrams),
         [Whose::PlainRaft] => protocol.runs_raft() && protocol.has(Ability::Znodes),
         [Whose::Clients] => protocol.has(Ability::Clients),
-        [Whose::Connections] => protocol.has(Ability::ClientConnections),
+        [Whose::Connections] => {
+            applies_to(&[Whose::Locks], protocol) || protocol.has(Ability::NumberedRing)
+        }
         [Whose::Campaigns] => protocol.has(Ability::Campaigns),
         [Whose::Snapshots] => protocol.has(Ability::Snapshots),
         [Whose::Locks] => [Ability::Znodes, Ability::Revisions, Ability::SessionLeases]

@@ -7,7 +7,7 @@
 //! the other direction of an established connection open.
 
 use super::in_flight::{Body, Death, InFlight, Parcel};
-use crate::digest::HashedIfSet;
+use crate::digest::Unhashed;
 use crate::ids::{ClientId, ConnectionId, Endpoint, EventId, ServerId};
 use crate::machine::{ClientInput, FrameKind, Input, PeerMessage};
 use crate::sim::world::World;
@@ -22,7 +22,8 @@ pub(in crate::sim) struct Wire {
     server_open: bool,
     torn: bool,
     /// Whether no frame has reached the server's machine yet. Only runs whose frames wait at a cut keep track of that.
-    is_dialling: HashedIfSet<bool>,
+    /// Digests see the first frame instead, so runs without a cut keep theirs.
+    is_dialling: Unhashed<bool>,
 }
 
 impl Wire {
@@ -53,7 +54,7 @@ impl World {
             client_open: true,
             server_open: true,
             torn: false,
-            is_dialling: HashedIfSet(self.repeats_frames()),
+            is_dialling: Unhashed(self.repeats_frames()),
         };
         self.wires.insert(connection, wire);
     }
@@ -130,14 +131,16 @@ impl World {
         wire.is_some_and(|wire| wire.is_in_use())
     }
 
+    pub(super) fn is_dialling(&self, connection: ConnectionId) -> bool {
+        let wire = self.wires.get(&connection);
+        wire.is_some_and(|wire| wire.is_dialling.0)
+    }
+
     /// Whether a frame cannot establish its connection, because the server's answer would run into a cut.
     pub(super) fn lacks_way_back(&self, frame: &InFlight) -> bool {
-        let is_dialling = |wire: &Wire| wire.is_dialling.0;
         matches!(frame.from, Endpoint::Client(_))
             && self.network.is_cut(frame.to, frame.from)
-            && (frame.connection())
-                .and_then(|connection| self.wires.get(&connection))
-                .is_some_and(is_dialling)
+            && (frame.connection()).is_some_and(|connection| self.is_dialling(connection))
     }
 
     /// The connection has ended because of `culprit`, so the frames that wait at a cut are lost.

@@ -83,7 +83,8 @@ impl World {
             is_news,
         };
         // A close tells that the cut has ended a connection, so later packets at this cut are routine.
-        if is_close && why == Death::Cut && !is_way_back {
+        // A client tells by itself that its handshake has failed.
+        if why == Death::Cut && (is_close || is_frame && self.is_dialling(connection)) {
             self.network.report_cut(from, to);
         }
         self.begin(at, cause);

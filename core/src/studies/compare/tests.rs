@@ -286,7 +286,8 @@ fn cut_off(player: &mut Player, leader: ServerId, [one, other]: [ServerId; 2]) {
         .run(&format!("partition A {leader} | {one} {other}"))
         .unwrap();
     player.run("client A create /lost").unwrap();
-    player.advance(MS(1_000));
+    // A's session expires meanwhile, which gives the new leader a transaction of its own.
+    player.advance(MS(2_000));
     player.run("heal all").unwrap();
     player.advance(MS(20_000));
 }

@@ -471,7 +471,7 @@ pub(crate) const EXAMPLES: &[Example] = &[
             Act {
                 label: "heal B's links",
                 needs: "client B watching = 1",
-                lines: &["until client A idle", "heal B"],
+                lines: &["until client A idle and client B disconnected", "heal B"],
             },
         ],
         ..ETCD
@@ -496,7 +496,7 @@ pub(crate) const EXAMPLES: &[Example] = &[
             Act {
                 label: "heal B's links",
                 needs: "client B watching = 1",
-                lines: &["until client A idle", "heal B"],
+                lines: &["until client A idle and client B disconnected", "heal B"],
             },
         ],
         ..ETCD

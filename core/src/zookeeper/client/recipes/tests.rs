@@ -369,6 +369,7 @@ fn a_holder_without_connection_is_sure_of_nothing() {
     town.world.isolate(client(0).into()).unwrap();
     town.pass(ms(330), |_| {});
     assert_eq!(town.recipes(client(0))[0].progress(), Progress::Unsure);
+    town.pass(ms(600), |_| {});
     town.world.heal_all(None).unwrap();
     town.pass(ms(1_500), |_| {});
     let progress = town.recipes(client(0))[0].progress();

@@ -113,7 +113,7 @@ impl Link {
         }
     }
 
-    /// A cut link drops frames silently, so an answer that is due at once gets a deadline.
+    /// A cut link holds frames up silently, so an answer that is due at once gets a deadline.
     pub(super) fn expect_answer(&mut self, now: Time) {
         let patience = self.lease.fraction(1, 4) + self.round_trip;
         self.deadline = Some(now + patience * self.backoff(self.silences, 4));
