@@ -17,7 +17,7 @@ struct Correction {
     clause: &'static str,
 }
 
-const CORRECTIONS: [Correction; 13] = [
+const CORRECTIONS: [Correction; 14] = [
     Correction {
         since: 16,
         may_change: Player::changes_raft,
@@ -88,6 +88,11 @@ const CORRECTIONS: [Correction; 13] = [
         since: 17,
         may_change: Player::coordinates_or_consumes,
         clause: "the recipes coordinate and consume now notice every change",
+    },
+    Correction {
+        since: 17,
+        may_change: |player| player.world().past.has_reset_after_crash,
+        clause: "the machine of a crashed server now resets a client's connection",
     },
 ];
 
