@@ -8,8 +8,8 @@ use quorumscope_core::client::recipes::{Progress, Running};
 use quorumscope_core::history::{Player, Recording, Timed};
 use quorumscope_core::ids::{ClientId, Endpoint};
 use quorumscope_core::script::{
-    Command, Header, Located, Names, Script, Setting, Step, execute, holds, parse_command_with,
-    parse_line_with,
+    ClientAction, Command, Header, Located, Names, Script, Setting, Step, execute, holds,
+    parse_command_with, parse_line_with,
 };
 use quorumscope_core::server::Server;
 use quorumscope_core::sim::World;
@@ -268,6 +268,20 @@ impl Trial {
     pub(crate) fn order(&mut self, line: &str) -> bool {
         let names = Names::for_grammar(self.world.settings().protocol);
         self.command(&parse_command_with(line, &names).expect("the line is well formed"))
+    }
+
+    /// Whether a client has been told to close since it was last started.
+    pub(crate) fn has_ordered_close(&self, client: ClientId) -> bool {
+        let mut commands = self.recording.commands.iter().rev();
+        let last = commands.find_map(|timed| match &timed.command {
+            Command::Client { client: of, action } if *of == client => match action {
+                ClientAction::Close => Some(true),
+                ClientAction::Open { .. } | ClientAction::Kill => Some(false),
+                _ => None,
+            },
+            _ => None,
+        });
+        last.unwrap_or(false)
     }
 
     /// Whether a condition of the language holds now.

@@ -478,6 +478,7 @@ impl<P: Payload> Replica<P> {
     /// A hand from outside on the timer; a leader has none.
     pub(super) fn set_election_timer(&mut self, at: Time, out: &mut Vec<Output<P>>) {
         if self.election_deadline.is_some() {
+            self.stood_at.0 = at;
             self.start_election_timer(at, out);
         }
     }

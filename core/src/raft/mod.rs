@@ -143,9 +143,11 @@ pub struct Replica<P: Payload> {
     election_deadline: Option<Time>,
     election_timeout: Duration,
     storage: Storage,
-    /// Since when its disk has confirmed nothing, while a follower lacks committed entries or a leader has not stored its own.
+    /// As follower: since when it lacks committed entries without getting further.
     stalled_since: Unhashed<Option<Time>>,
-    /// When it last stood for election.
+    /// See [`Replica::note_failed_write`].
+    has_failed_write: Unhashed<bool>,
+    /// When it last stood for election, or was told to.
     stood_at: Unhashed<Time>,
     held: Vec<Held<P>>,
     reads: Reads,
@@ -216,6 +218,7 @@ impl<P: Payload> Replica<P> {
             election_deadline: None,
             election_timeout: Duration::ZERO,
             stalled_since: Unhashed(None),
+            has_failed_write: Unhashed(false),
             stood_at: Unhashed(Time::ZERO),
             held: Vec::new(),
             reads: Reads::booted(random),
@@ -488,6 +491,7 @@ impl<P: Payload> Replica<P> {
     /// itself may be counted.
     fn stored(&mut self, token: Token, turn: &mut Turn<'_, P>) {
         self.storage.confirm(token);
+        self.has_failed_write.0 = false;
         self.stalled_since.0 = None;
         let before = turn.out.len();
         for Held { to, message, .. } in self.held.extract_if(.., |held| held.token <= token) {

@@ -101,7 +101,6 @@ impl<P: Payload> Replica<P> {
             Role::Follower => {}
             Role::PreCandidate | Role::Candidate => self.repeat_vote_requests(turn),
             Role::Leader => {
-                self.note_laggards(turn.now);
                 if !self.steps_down_without_quorum(turn) {
                     self.press_transfer(turn);
                     self.send_heartbeats(turn);

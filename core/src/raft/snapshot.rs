@@ -20,6 +20,7 @@ use super::log::Payload;
 use super::log::durable::Write;
 use super::log::position::{Index, LogPosition};
 use super::membership::configuration::Configuration;
+use super::role::Standing;
 
 /// The state machine's state after the entry `last`, and what else the entries up to there said.
 ///
@@ -87,10 +88,7 @@ impl<P: Payload> Replica<P> {
             image,
         });
         let kept = through.number().saturating_sub(self.settings.snapshot_keep);
-        // A follower needs the entries after the snapshot that it is getting. Without them, it would get one snapshot after
-        // another (`EtcdServer.compactRaftLog`).
-        let sent = self.transfers.iter().map(|(_, sent)| sent.last.index);
-        let before = sent.fold(Index::new(kept), Index::min);
+        let before = self.spare_needed(Index::new(kept));
         let before = before.max(self.log.base().index);
         self.base_configuration = self.configuration_to_keep(before);
         self.log.compact(before);
@@ -107,6 +105,23 @@ impl<P: Payload> Replica<P> {
         let write = Write::Snapshot { snapshot, before };
         out.push(Output::Persist { token, write });
         Ok(())
+    }
+
+    /// Lowers the last entry to drop, so that the followers which catch up by a snapshot can go on with the log. etcd also
+    /// pauses its compaction for them (`EtcdServer.compactRaftLog`).
+    fn spare_needed(&mut self, dropped: Index) -> Index {
+        let Standing::Leader {
+            progress, rounds, ..
+        } = &mut self.standing
+        else {
+            return dropped;
+        };
+        let (now, limit) = (rounds.last_began(), self.settings.stall_limit());
+        let needed = progress.iter_mut().map(|(_, follower)| {
+            let advanced_at = follower.advanced_at.0;
+            follower.keeps_after(dropped, advanced_at.is_some_and(|at| now.since(at) < limit))
+        });
+        needed.min().unwrap_or(dropped)
     }
 
     /// What the entries up to `index` said of the configuration, before they leave the log: "the

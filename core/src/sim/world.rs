@@ -354,7 +354,7 @@ impl World {
         if !self.nodes[to.position()].is_up() {
             return self.die(&message, Death::DeadServer);
         }
-        self.settle_report(&message, true);
+        self.settle_report(&message, None);
         if let Body::Peer(message) = message.body {
             self.input(to, Input::Peer { from, message });
         }
@@ -365,9 +365,7 @@ impl World {
         let place = message.place(self.now);
         self.past.abandoned = message.abandonment().map(|cause| (message.id, cause));
         self.note_death(message.tag(), place, why, || message.body.cargo());
-        if matches!(why, Death::Cut | Death::Lost) {
-            self.settle_report(message, false);
-        }
+        self.settle_report(message, Some(why));
         // The receiver had closed the connection, so nothing breaks: what it sent before still arrives.
         if why != Death::ConnectionClosed {
             self.break_connection_of(message);
@@ -448,6 +446,9 @@ impl World {
         if self.network.has_bandwidth {
             process.enable_pacing();
         }
+        if (node.disk).has_failed_for(self.settings.raft.stall_limit(), self.now) {
+            process.note_failed_write();
+        }
         if let Some(probe) = &mut self.probe {
             probe.before_step(id, process, &input);
         }
@@ -486,7 +487,7 @@ impl World {
         for output in outputs.drain(..) {
             match output {
                 Output::Send { to, message } => {
-                    self.expect_delivery(id, to);
+                    self.expect_delivery(id, to, &message);
                     let parcel = Parcel {
                         from,
                         to: to.into(),

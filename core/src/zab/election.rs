@@ -28,7 +28,7 @@ pub(super) struct Election {
     /// The last notification for each server; it is sent again on a new connection, for the old
     /// one may have lost it (`QuorumCnxManager.lastMessageSent`).
     pub(super) latest: BTreeMap<ServerId, Notification>,
-    /// The server has won an election, but could not store its epoch. It would win every further election in vain, so
+    /// As leader, the server could not store its epoch or a proposal. It would win every further election in vain, so
     /// it does not propose itself until its disk confirms a write.
     pub(super) awaits_disk: HashedIfSet<bool>,
 }

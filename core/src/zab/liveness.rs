@@ -153,10 +153,11 @@ impl<T: Payload> Replica<T> {
         self.ping(turn);
     }
 
-    /// Whether the oldest proposal has waited for the leader's own disk for `initLimit`. `ZooKeeper`'s leader exits when
+    /// Whether the oldest proposal has waited for the leader's own disk beyond both limits. `ZooKeeper`'s leader exits when
     /// such a write fails (`SyncRequestProcessor.run`).
     fn is_held_up_by_own_disk(&mut self, now: Time) -> bool {
-        let (id, limit) = (self.id, self.settings.init_time());
+        let id = self.id;
+        let limit = self.settings.init_time().max(self.settings.sync_time());
         let Some(leading) = self.leading_mut() else {
             return false;
         };

@@ -12,7 +12,7 @@ use quorumscope_core::spec::Ability;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::leader_of;
 
-use super::handshakes::Handshakes;
+use super::handshakes;
 use super::incidents::{Incidents, any_server};
 use super::learners;
 use super::membership;
@@ -63,7 +63,8 @@ pub(crate) struct Adversary {
     at_learners: u64,
     faults: Vec<(u64, Fault)>,
     operations: Operations,
-    handshakes: Handshakes,
+    /// How often, of a hundred, it strikes a client at a step of its handshake.
+    at_handshakes: u64,
     stragglers: Stragglers,
     triggers: Triggers,
     clocks: Clocks,
@@ -152,7 +153,7 @@ impl Adversary {
         Self {
             faults: FAULTS.to_vec(),
             operations: Operations::all(),
-            handshakes: Handshakes::default(),
+            at_handshakes: 0,
             stragglers: Stragglers::default(),
             triggers: Triggers::default(),
             clocks,
@@ -191,9 +192,11 @@ impl Adversary {
     pub(crate) fn specialise(&mut self, subset: &mut Subset) {
         self.faults = subset.of(&[&FAULTS[..], &HEAVY_FAULTS].concat());
         self.operations = Operations::some(subset);
-        self.handshakes = Handshakes::new(subset.one(&[0, 0, 15, 40]));
+        self.at_handshakes = subset.one(&[0, 0, 15, 40]);
         self.stragglers = Stragglers::new(subset.one(&[0, 0, 5, 20]));
         self.fault_length *= subset.one(&[1, 1, 8]);
+        // Requests hide what goes wrong with a client that only pings, and with an epoch that has no transaction.
+        self.deed_gap *= subset.one(&[1, 1, 1, 10]);
         self.triggers = Triggers::new(subset.one(&[0, 0, 5, 20]));
     }
 
@@ -214,7 +217,7 @@ impl Adversary {
             let next = planned.min(next_fault).min(next_deed);
             if trial.event(next.min(self.incidents.due()).min(end)) {
                 self.react(&trial.world, dice);
-                for (at, command) in self.handshakes.strike(&trial.world, dice) {
+                for (at, command) in handshakes::strike(&trial.world, self.at_handshakes, dice) {
                     self.plan(at, command);
                 }
                 continue;

@@ -144,7 +144,8 @@ pub(super) fn reconnect(trial: &mut Trial, majority: &Majority) {
     }
 }
 
-/// Every old client is admitted and gets all its answers, or is told that its session has ended.
+/// Every old client is admitted and gets all its answers, or is told that its session has ended. A client that is
+/// closing comes to its end.
 pub(super) fn settle(trial: &mut Trial) -> Result<(), Failed> {
     let service = Service::of(&trial.world);
     for client in OLD_CLIENTS {
@@ -156,6 +157,9 @@ pub(super) fn settle(trial: &mut Trial) -> Result<(), Failed> {
                 &format!("client {client} connected or {is_over}"),
             )?;
             demand_of(trial, client, &service.is_settled(client))?;
+            if ClientId::from_letter(client).is_some_and(|id| trial.has_ordered_close(id)) {
+                demand_of(trial, client, &is_over)?;
+            }
         }
     }
     Ok(())

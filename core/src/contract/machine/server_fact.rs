@@ -210,7 +210,7 @@ impl Explain for ServerFact {
                 "it has skipped one of the client's writes, and applied a later one".into()
             }
             Self::Stalled { .. } => {
-                "it has lacked committed entries for ten election timeouts".into()
+                "it has been unable to get or store entries for ten election timeouts".into()
             }
             Self::LeaderUnreachable { leader, .. } => {
                 format!(

@@ -106,14 +106,12 @@ impl<P: Payload> Replica<P> {
         if !self.settings.check_quorum {
             return false;
         }
+        let mut heard = self.majority_answered_at(turn.now);
         // A new voter has not answered yet, so the last round that the former voters confirmed counts, too.
-        let heard = self
-            .majority_answered_at(turn.now)
-            .max(rounds.confirmed_at());
-        // A stalled server answers heartbeats, but leaves the entries unanswered.
-        let silence = turn
-            .now
-            .since(self.blocked_since(turn.now).unwrap_or(heard));
+        if !self.has_withdrawn() {
+            heard = heard.max(rounds.confirmed_at());
+        }
+        let silence = turn.now.since(heard);
         if silence < least || self.decides_alone() {
             return false;
         }
@@ -142,7 +140,7 @@ impl<P: Payload> Replica<P> {
     fn majority_answered_at(&self, now: Time) -> Time {
         let answered_at = |voter| {
             if voter == self.id {
-                return Some(now);
+                return Some(now).filter(|_| !self.has_withdrawn());
             }
             self.progress(voter)?.answered_at.0
         };

@@ -170,7 +170,7 @@ impl<P: Payload> Replica<P> {
     }
 
     /// As leader: this server, and those who follow its log at the time: entries go to them ahead
-    /// of their answers, and these came within an election timeout. A stalled follower does not count.
+    /// of their answers, and these came within an election timeout. A leader whose disk has failed does not count.
     pub fn in_step(&self) -> impl Iterator<Item = ServerId> + '_ {
         let (progress, now) = match &self.standing {
             Standing::Leader {
@@ -178,18 +178,16 @@ impl<P: Payload> Replica<P> {
             } => (&progress[..], rounds.last_began()),
             _ => (&[][..], Time::ZERO),
         };
-        let is_leader = self.role() == Role::Leader;
-        let follow = progress.iter().filter(move |(id, follower)| {
-            self.has_answered_lately(follower, now)
-                && follower.state() == ProgressState::Replicate
-                && self.stalled_server_since(*id, now).is_none()
+        let stores = self.role() == Role::Leader && !self.has_failed_write.0;
+        let follow = progress.iter().filter(move |(_, follower)| {
+            self.has_answered_lately(follower, now) && follower.state() == ProgressState::Replicate
         });
         let follow = follow.map(|(id, _)| *id);
-        follow.chain(is_leader.then_some(self.id))
+        follow.chain(stores.then_some(self.id))
     }
 
     /// Whether a follower has answered within the least election timeout before `now`.
-    pub(in crate::raft) fn has_answered_lately(&self, follower: &Progress, now: Time) -> bool {
+    pub(super) fn has_answered_lately(&self, follower: &Progress, now: Time) -> bool {
         let (least, _) = self.settings.election_timeout;
         (follower.answered_at.0).is_some_and(|answered| now.since(answered) <= least)
     }

@@ -55,6 +55,9 @@ impl<P: Payload> Replica<P> {
             self.note_lag(leaders_commit, before, turn.now);
             outcome
         };
+        if heartbeat && self.has_withdrawn() {
+            return;
+        }
         if heartbeat && let AppendOutcome::Accepted { match_index } = &mut outcome {
             *match_index = self.acknowledged_at_once(*match_index);
         }

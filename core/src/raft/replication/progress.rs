@@ -32,8 +32,8 @@ pub struct Progress {
     pub(in crate::raft) answered_at: Unhashed<Option<Time>>,
     /// When an answer last brought the follower closer to the leader's log: by an entry, a chunk or a step back.
     pub(in crate::raft) advanced_at: Unhashed<Option<Time>>,
-    /// Since when the follower lacks entries without coming closer, as the leader has noticed with its heartbeats.
-    pub(in crate::raft) behind_since: Unhashed<Option<Time>>,
+    /// Whether the follower has got a snapshot, and may still lack entries that the leader would otherwise drop.
+    follows_snapshot: Unhashed<bool>,
     pub(in crate::raft) pacer: Pacer,
 }
 
@@ -163,7 +163,7 @@ impl Progress {
             matched_in_round: Unhashed(0),
             answered_at: Unhashed(None),
             advanced_at: Unhashed(None),
-            behind_since: Unhashed(None),
+            follows_snapshot: Unhashed(false),
             pacer: Pacer::new(),
         }
     }
@@ -307,6 +307,21 @@ impl Progress {
             stored: 0,
             unanswered: 0,
         });
+        self.follows_snapshot.0 = true;
+    }
+
+    /// After which entry the leader must keep its log, if it would keep the entries after `kept` anyway. A follower needs
+    /// those after its snapshot until it has caught up or is stalled. Otherwise it would get one snapshot after another.
+    pub(in crate::raft) fn keeps_after(&mut self, kept: Index, advances: bool) -> Index {
+        if let Some(transfer) = self.transfer() {
+            return kept.min(transfer.last);
+        }
+        self.follows_snapshot.0 &= advances && self.match_index < kept;
+        if self.follows_snapshot.0 {
+            self.match_index
+        } else {
+            kept
+        }
     }
 
     /// The follower answers to the chunk at `offset` of the snapshot through `last`: it has so

@@ -34,6 +34,9 @@ pub(crate) trait Server<S: Service>: Value {
     /// Tells the server that links have a bandwidth.
     fn enable_pacing(&mut self) {}
 
+    /// See [`Process::note_failed_write`].
+    fn note_failed_write(&mut self) {}
+
     /// Under Raft: has the server go by the members in its configuration file.
     fn force(&mut self, _members: crate::raft::Forced) {}
 
@@ -236,6 +239,10 @@ impl<S: Service> Process for HostedServer<S> {
 
     fn enable_pacing(&mut self) {
         self.0.enable_pacing();
+    }
+
+    fn note_failed_write(&mut self) {
+        self.0.note_failed_write();
     }
 
     fn force(&mut self, members: crate::raft::Forced) {

@@ -157,6 +157,15 @@ impl Disk {
         Some(self.pending[self.foreground().checked_sub(1)?].due)
     }
 
+    /// Whether the disk is full, and a write should have been durable for so long.
+    pub(in crate::sim) fn has_failed_for(&self, limit: Duration, now: Time) -> bool {
+        self.full
+            && self
+                .pending
+                .front()
+                .is_some_and(|oldest| oldest.due + limit <= now)
+    }
+
     /// Whether a write is due by `at`.
     pub(in crate::sim) fn is_due(&self, at: Time) -> bool {
         self.pending.front().is_some_and(|oldest| oldest.due <= at)

@@ -10,7 +10,7 @@ use crate::random::{Bits, Random};
 use crate::server::{RaftStart, Server, ServerOutline, Start, ZabStart};
 use crate::sim::node::Occupant;
 use crate::sim::process::Process;
-use crate::sim::{Body, InFlight, Node, World, WorldFact};
+use crate::sim::{Body, Death, InFlight, Node, World, WorldFact};
 use crate::{raft, zab};
 
 impl World {
@@ -48,28 +48,40 @@ impl World {
         }
     }
 
-    /// Tells a Raft follower what TCP would tell it about its message. That takes no step of the server.
-    pub(in crate::sim) fn settle_report(&mut self, message: &InFlight, has_arrived: bool) {
-        let (Endpoint::Server(from), Endpoint::Server(to)) = (message.from, message.to) else {
+    /// Tells a Raft follower what TCP would tell it about a message that has arrived, or has died. That takes no step of
+    /// the server.
+    pub(in crate::sim) fn settle_report(&mut self, sent: &InFlight, death: Option<Death>) {
+        let (Endpoint::Server(from), Endpoint::Server(to), Body::Peer(message)) =
+            (sent.from, sent.to, &sent.body)
+        else {
             return;
         };
         let node = &mut self.nodes[from.position()];
         let Some(Occupant::Server(server)) = &mut node.occupant else {
             return;
         };
-        if has_arrived {
-            server.note_delivered(to);
-        }
-        if let Body::Peer(PeerMessage::Touch(sessions)) = &message.body {
-            server.note_report(node.clock.local(self.now), to, sessions, has_arrived);
+        server.note_fate(
+            to,
+            message,
+            death.is_none().then(|| self.now.since(sent.sent)),
+        );
+        if let (PeerMessage::Touch(sessions), None | Some(Death::Cut | Death::Lost)) =
+            (message, death)
+        {
+            server.note_report(node.clock.local(self.now), to, sessions, death.is_none());
         }
     }
 
-    /// Tells a Raft follower that the network has taken its message, and will say whether it arrives.
-    pub(in crate::sim) fn expect_delivery(&mut self, from: ServerId, to: ServerId) {
+    /// Tells a Raft follower that the network has taken its message, and will say what becomes of it.
+    pub(in crate::sim) fn expect_delivery(
+        &mut self,
+        from: ServerId,
+        to: ServerId,
+        message: &PeerMessage,
+    ) {
         let node = &mut self.nodes[from.position()];
         if let Some(Occupant::Server(server)) = &mut node.occupant {
-            server.note_sent(node.clock.local(self.now), to);
+            server.note_sent(node.clock.local(self.now), to, message);
         }
     }
 
@@ -112,6 +124,10 @@ impl Process for Server {
 
     fn enable_pacing(&mut self) {
         self.enable_pacing();
+    }
+
+    fn note_failed_write(&mut self) {
+        self.note_failed_write();
     }
 
     fn set_writing_snapshot(&mut self, is_writing: bool) {

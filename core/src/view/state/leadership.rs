@@ -112,8 +112,13 @@ fn steps_down(health: Health<'_>, leader: ServerId) -> bool {
 
 /// Under Raft: why nobody replaces a leader that cannot commit, although another server reaches a majority.
 fn still_heard(health: Health<'_>, leader: ServerId) -> Option<Statement> {
-    health.raft(leader)?;
+    let checks_quorum = health.raft(leader)?.settings().check_quorum;
     let mut followers = health.voters(leader);
+    // Under check-quorum, a server with a full disk stops answering after a while.
+    let is_full = |id: &ServerId| health.fault(*id, *id) == Some(Obstacle::DiskFull);
+    if checks_quorum && followers.iter().any(is_full) {
+        return None;
+    }
     followers.retain(|id| *id != leader && health.is_awake(*id));
     let hears = |id: &ServerId| {
         health.carries(leader, *id)

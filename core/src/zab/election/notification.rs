@@ -91,20 +91,26 @@ impl<T: Payload> Replica<T> {
     /// `finalizeWait`, only a better vote makes it; anything else restarts the wait.
     fn goes_on_after(&mut self, notification: &Notification, turn: &mut Turn<'_, T>) -> bool {
         let better = notification.vote.is_some_and(|vote| self.is_better(vote));
+        // `ZooKeeper` also ends the wait for a better vote that it then ignores, and nothing begins the wait again.
+        let is_ignored = match notification.state {
+            ServerState::Looking => notification.round < self.election.round,
+            ServerState::Observing => true,
+            ServerState::Following | ServerState::Leading => false,
+        };
         let finalize_wait = self.settings.finalize_wait;
         let Standing::Looking(looking) = &mut self.standing else {
             return false;
         };
         let patience = looking.patience;
-        if self
+        let is_final = self
             .notes
-            .exception(looking.finalizing && !better, || Check::Finalizing)
-        {
+            .exception(looking.finalizing && !better, || Check::Finalizing);
+        if is_final || looking.finalizing && is_ignored {
             // `ZooKeeper` restarts the wait without a limit, so two servers that keep answering each other never end it.
             if turn.now.since(looking.finalizing_since.0) < finalize_wait * MOST_FINALIZE_WAITS {
                 turn.set_timer(Timer::Finalize, finalize_wait);
             }
-            return false;
+            return !is_final;
         }
         if looking.finalizing {
             looking.finalizing = false;

@@ -135,8 +135,9 @@ impl<T: Payload> Durable<T> {
             }
             Write::Append { entries } => {
                 let seen = entries.iter().filter_map(|e| e.configuration.as_ref());
-                // The history of a DIFF follows the newer configuration of NEWLEADER to the disk.
+                // A leader's history follows the configuration of NEWLEADER to the disk, and must not replace it.
                 if let Some(configuration) = seen.last()
+                    && self.updating_epoch.is_none()
                     && configuration.version() > self.membership.last_seen.version()
                 {
                     self.membership.last_seen = Arc::clone(configuration);

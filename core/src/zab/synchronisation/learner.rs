@@ -331,10 +331,8 @@ impl<T: Payload> Replica<T> {
         let Some(staging) = self.staging_mut() else {
             return;
         };
-        let mut staged = staging.staged.iter().rev();
-        let proposed = staged
-            .find_map(|entry| entry.configuration.clone())
-            .filter(|latest| latest.version() > configuration.version());
+        let mut uncommitted = staging.staged.iter().skip(staging.committed.len());
+        let proposed = uncommitted.find_map(|entry| entry.configuration.clone());
         if proposed.is_some() && !self.activate_announced(configuration.clone(), turn) {
             return;
         }

@@ -29,7 +29,7 @@ impl Client {
             request: request.clone(),
             fence: None,
         });
-        let motive = Some("its own server has not answered for half of the lease's time");
+        let motive = Some("its own server has not renewed the lease for half of its time");
         tell(
             cx,
             ClientFact::Sent {

@@ -76,7 +76,6 @@ impl Client {
         let Some(kept) = self.leases.get_mut(&lease) else {
             return;
         };
-        kept.late_at = None;
         match result.as_ref().map(ttl_of) {
             Ok(0) => self.lose_lease(lease, true, cx),
             Ok(ttl) => self.keep_alive(lease, ttl, cx.now),
@@ -93,7 +92,8 @@ impl Client {
         let (mut due, mut late) = (Vec::new(), Vec::new());
         for (&lease, kept) in self.leases.iter_mut() {
             if kept.renew_at.take_if(is_due).is_some() {
-                kept.late_at = Some(cx.now + kept.ttl.fraction(1, 2));
+                // A renewal that is refused and repeated is late from its first attempt on.
+                kept.late_at.get_or_insert(cx.now + kept.ttl.fraction(1, 2));
                 due.push(lease);
             }
             if kept.late_at.take_if(is_due).is_some() && may_detour {

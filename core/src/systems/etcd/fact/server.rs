@@ -176,7 +176,9 @@ impl Explain for ServerFact {
             Self::Forwarded { .. } => "only the leader appends to the log".into(),
             Self::HoldsBack => "it has not caught up with a leader since it started".into(),
             Self::ShutDown => "it was removed from the cluster".into(),
-            Self::Stalled => "it has lacked committed entries for ten election timeouts".into(),
+            Self::Stalled => {
+                "it has been unable to get or store entries for ten election timeouts".into()
+            }
             Self::Applied {
                 missing: Some(key),
                 outcome: Ok(_),

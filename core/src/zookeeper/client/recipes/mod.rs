@@ -439,7 +439,7 @@ impl Running {
             return;
         }
         whichever!(&mut self.recipe, it => it.overheard(&self.role, event));
-        // Every watch of a recipe is at or below its path, and each fires once until the recipe's next request.
+        // Every watch of a recipe is at or below its path.
         let is_own = path::ancestry(&event.path).any(|ancestor| *ancestor == *self.role.path);
         if is_own && !self.missed.contains(event) {
             self.missed.push_back(event.clone());

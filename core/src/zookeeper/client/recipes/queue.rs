@@ -128,6 +128,11 @@ impl Automaton for Producer {
                     None => self.handle_missing(role, stat),
                 }
             }
+            // ZooKeeper's `DistributedQueue.offer` also creates the queue again.
+            Err(ErrorCode::NoNode) if !self.looks => {
+                self.asked = false;
+                Move::Restore
+            }
             reply => unexpected(reply),
         }
     }

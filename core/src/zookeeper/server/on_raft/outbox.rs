@@ -29,7 +29,7 @@ use crate::zookeeper::{Command, Request, Update};
 const FEW: usize = 16;
 /// Beyond so many, new commands leave together when the leader is next heard. A burst would otherwise cost the square of its size.
 const MANY: usize = 256;
-/// The longest pause between two repetitions of more than a [few](FEW) commands, in ticks.
+/// The longest pause between two repetitions, in ticks.
 const MOST_PAUSE: u64 = 10;
 
 /// A command that is not applied yet.
@@ -41,7 +41,7 @@ struct Outstanding {
 }
 
 impl Outstanding {
-    /// Whether this is a handshake whose client has left, and whose session timeout has passed since.
+    /// Whether this is a handshake that is older than its session timeout, and whose client has left.
     fn is_abandoned(&self, now: Time, connections: &SortedMap<ConnectionId, Connection>) -> bool {
         let (Update::CreateSession { timeout, .. } | Update::AttachSession { timeout, .. }) =
             self.command.update
@@ -65,6 +65,8 @@ pub(in crate::zookeeper::server) struct Outbox {
     holds_back: bool,
     /// When they were last repeated because they were overdue.
     repeated_at: Unhashed<Time>,
+    /// When the last message with them has left, if the network says that it is still on its way.
+    pub(super) under_way_since: Unhashed<Option<Time>>,
 }
 
 impl Outbox {
@@ -75,6 +77,7 @@ impl Outbox {
             commands: VecDeque::new(),
             holds_back: false,
             repeated_at: Unhashed(Time::ZERO),
+            under_way_since: Unhashed(None),
         }
     }
 
@@ -227,8 +230,9 @@ impl Server {
         }
     }
 
-    /// Under Raft: repeats the outstanding commands if the oldest has waited for a tick. Many commands go ever more rarely,
-    /// because they would fill a slow link, and hold up the very acknowledgements that their commit needs.
+    /// Under Raft: repeats the outstanding commands if the oldest has waited for a tick. Copies can fill a slow link, and hold
+    /// up the very acknowledgements that their commit needs. So none follows a message that is still on its way, and many
+    /// commands go ever more rarely.
     pub(in crate::zookeeper::server) fn repeat_overdue(
         &mut self,
         now: Time,
@@ -248,7 +252,9 @@ impl Server {
         let waited = now.since(oldest.since);
         let pause = waited.fraction(1, 4).min(tick * MOST_PAUSE);
         let is_due = outbox.commands.len() <= FEW || now.since(outbox.repeated_at.0) >= pause;
-        if waited > tick && is_due {
+        let is_under_way =
+            (outbox.under_way_since.0).is_some_and(|since| now.since(since) < tick * MOST_PAUSE);
+        if waited > tick && is_due && !is_under_way {
             outbox.repeated_at.0 = now;
             self.pass_on_outstanding(now, out);
         }

@@ -3,22 +3,46 @@
 //! follower.
 
 use crate::ids::{ConnectionId, ServerId};
-use crate::server::{Fact, Output, Server, ServerFact};
-use crate::time::Time;
+use crate::server::{ByProtocol, Fact, Output, PeerMessage, Server, ServerFact};
+use crate::time::{Duration, Time};
 
 impl Server {
-    /// A message for `to` leaves. The network will say when one arrives, as TCP's acknowledgements do.
-    pub(crate) fn note_sent(&mut self, now: Time, to: ServerId) {
-        if self.leader == Some(to) {
-            self.unheard_since.0.get_or_insert(now);
+    /// See [`Replica::note_failed_write`](crate::raft::Replica::note_failed_write).
+    pub(crate) const fn note_failed_write(&mut self) {
+        if let ByProtocol::Raft(side) = &mut self.protocol {
+            side.replica.note_failed_write();
         }
     }
 
-    /// A message of this server has reached `to`.
-    pub(crate) fn note_delivered(&mut self, to: ServerId) {
+    /// A message for `to` leaves. The network will say what becomes of it, as TCP's acknowledgements do.
+    pub(crate) fn note_sent(&mut self, now: Time, to: ServerId, message: &PeerMessage) {
         if self.leader == Some(to) {
+            self.unheard_since.0.get_or_insert(now);
+        }
+        if matches!(message, PeerMessage::Forward(_)) {
+            self.outbox.under_way_since.0 = Some(now);
+        }
+    }
+
+    /// A message of this server has reached `to` after `delay`, or is lost if there is none.
+    pub(crate) fn note_fate(
+        &mut self,
+        to: ServerId,
+        message: &PeerMessage,
+        delay: Option<Duration>,
+    ) {
+        if self.leader == Some(to) && delay.is_some_and(|delay| Some(delay) < self.unheard_limit())
+        {
             self.unheard_since.0 = None;
         }
+        if matches!(message, PeerMessage::Forward(_)) {
+            self.outbox.under_way_since.0 = None;
+        }
+    }
+
+    /// How long a follower may go unheard. After so long, it would also have given up a leader that it does not hear.
+    fn unheard_limit(&self) -> Option<Duration> {
+        Some(self.raft()?.settings().election_timeout.1)
     }
 
     pub(in crate::zookeeper::server) fn dismiss_clients_if_stalled(
@@ -29,9 +53,8 @@ impl Server {
         let (Some(replica), Some(leader)) = (self.raft(), self.leader) else {
             return;
         };
-        // After so long, every follower would have given up a leader that it does not hear.
-        let (_, limit) = replica.settings().election_timeout;
-        let is_unheard = (self.unheard_since.0).is_some_and(|since| now.since(since) >= limit);
+        let silence = self.unheard_since.0.map(|since| now.since(since));
+        let is_unheard = silence >= self.unheard_limit();
         if !is_unheard && !replica.is_stalled(now) {
             return;
         }
