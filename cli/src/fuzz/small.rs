@@ -186,7 +186,7 @@ mod tests {
         ("jeopardy_empties_cache", 20),
         ("lease_counts_from_request", 4),
         ("reject_old_epochs", 7),
-        ("failover_extends_leases", 11),
+        ("failover_extends_leases", 19),
         ("failover_empties_caches", 10),
         ("failover_waits_for_sessions", 8),
         ("ephemerals_wait_for_handles", 2),
