@@ -9,7 +9,7 @@ use crate::ids::ServerId;
 use crate::raft::Replica;
 use crate::raft::log::Payload;
 use crate::raft::log::position::Index;
-use crate::raft::replication::progress::{Progress, ProgressState};
+use crate::raft::replication::progress::Progress;
 use crate::raft::role::{Role, Standing};
 use crate::raft::settings::Membership;
 use crate::time::Time;
@@ -169,8 +169,8 @@ impl<P: Payload> Replica<P> {
         Ok(())
     }
 
-    /// As leader: this server, and those who follow its log at the time: entries go to them ahead
-    /// of their answers, and these came within an election timeout. A leader whose disk has failed does not count.
+    /// As leader: this server, and those who follow its log at the time: it knows where their logs end,
+    /// and their answers came within an election timeout. A leader whose disk has failed does not count.
     pub fn in_step(&self) -> impl Iterator<Item = ServerId> + '_ {
         let (progress, now) = match &self.standing {
             Standing::Leader {
@@ -180,7 +180,7 @@ impl<P: Payload> Replica<P> {
         };
         let stores = self.role() == Role::Leader && !self.has_failed_write.0;
         let follow = progress.iter().filter(move |(_, follower)| {
-            self.has_answered_lately(follower, now) && follower.state() == ProgressState::Replicate
+            self.has_answered_lately(follower, now) && follower.follows_log()
         });
         let follow = follow.map(|(id, _)| *id);
         follow.chain(stores.then_some(self.id))

@@ -197,6 +197,18 @@ impl Progress {
         }
     }
 
+    /// Whether the leader sends the entries right after those that match. One message that overtakes another makes the
+    /// leader probe for a moment, which says nothing about the follower.
+    pub(in crate::raft) fn follows_log(&self) -> bool {
+        match self.mode {
+            Mode::Probe { .. } => {
+                self.match_index > Index::ZERO && self.next_index == self.match_index.next()
+            }
+            Mode::Replicate { .. } => true,
+            Mode::Snapshot(_) => false,
+        }
+    }
+
     /// How far the snapshot has come that is being sent.
     pub const fn transfer(&self) -> Option<Transfer> {
         match self.mode {
