@@ -2,7 +2,7 @@
 
 use quorumscope_core::ids::ServerId;
 use quorumscope_core::raft::{
-    Configuration, Durable, Input, Replica, Rules, Settings, Timer, Variant,
+    Configuration, Durable, Input, Output, Replica, Rules, Settings, Timer, Variant,
 };
 use quorumscope_core::random::Bits;
 use quorumscope_core::time::Time;
@@ -21,6 +21,11 @@ fn a_replica_reports_each_deviation_to_its_host_once() {
         let deviations = [1, 2, 3].map(|seconds| {
             let now = Time::from_millis(1_000 * seconds);
             replica.step(now, Bits(0), Input::Timer(Timer::Election), out);
+            for output in std::mem::take(out) {
+                if let Output::Persist { token, .. } = output {
+                    replica.step(now, Bits(0), Input::Stored(token), out);
+                }
+            }
             replica.take_deviation()
         });
         let variants = deviations.map(|deviation| Some(deviation?.variant));

@@ -35,7 +35,11 @@ const OF_ONE: [&str; 9] = [
 fn lines_of(case: &str) -> Vec<String> {
     let file = format!("{}/data/cases/{case}.scope", env!("CARGO_MANIFEST_DIR"));
     let text = fs::read_to_string(file).unwrap();
-    let is_kept = |line: &&str| !line.starts_with('#') && !line.starts_with("seed ");
+    let is_kept = |line: &&str| {
+        !["#", "seed ", "quorumscope "]
+            .iter()
+            .any(|start| line.starts_with(start))
+    };
     text.lines().filter(is_kept).map(str::to_owned).collect()
 }
 
@@ -90,4 +94,14 @@ fn the_story_says_why_a_timeout_differs_a_handshake_fails_and_a_znode_goes() {
         ));
         assert!(story.contains(reason), "{story}");
     }
+}
+
+#[test]
+fn a_producer_whose_queue_is_gone_does_not_claim_that_its_element_was_never_there() {
+    let (_, story) = play(
+        "servers 3; until leader; client A open S2 timeout 2s; client B open S1 timeout 2s; client B create /q; \
+         until client A idle and client B idle; client A recipe produce /q x; until client A answered NODEEXISTS; \
+         cut S2 -> A; client B recipe consume /q; wait 400ms; client B release /q; client B delete /q; wait 2s",
+    );
+    assert!(story.contains("ends with CONNECTIONLOSS"), "{story}");
 }

@@ -88,7 +88,7 @@ impl<P: Payload> Replica<P> {
             image,
         });
         let kept = through.number().saturating_sub(self.settings.snapshot_keep);
-        let before = self.spare_needed(Index::new(kept));
+        let before = self.spare_needed(Index::new(kept), snapshot.size);
         let before = before.max(self.log.base().index);
         self.base_configuration = self.configuration_to_keep(before);
         self.log.compact(before);
@@ -107,20 +107,20 @@ impl<P: Payload> Replica<P> {
         Ok(())
     }
 
-    /// Lowers the last entry to drop, so that the followers which catch up by a snapshot can go on with the log. etcd also
-    /// pauses its compaction for them (`EtcdServer.compactRaftLog`).
-    fn spare_needed(&mut self, dropped: Index) -> Index {
-        let Standing::Leader {
-            progress, rounds, ..
-        } = &mut self.standing
-        else {
+    /// Lowers the last entry to drop, so that a follower which catches up by a snapshot can go on with the log, unless the
+    /// entries outweigh the new snapshot. etcd also pauses its compaction for such followers (`EtcdServer.compactRaftLog`).
+    fn spare_needed(&mut self, dropped: Index, snapshot_size: u64) -> Index {
+        let Standing::Leader { progress, .. } = &mut self.standing else {
             return dropped;
         };
-        let (now, limit) = (rounds.last_began(), self.settings.stall_limit());
-        let needed = progress.iter_mut().map(|(_, follower)| {
-            let advanced_at = follower.advanced_at.0;
-            follower.keeps_after(dropped, advanced_at.is_some_and(|at| now.since(at) < limit))
-        });
+        let (mut cheapest, mut bytes) = (dropped, 0);
+        while let Some(entry) = self.log.get(cheapest).filter(|_| bytes < snapshot_size) {
+            bytes += entry.size() as u64;
+            cheapest = cheapest.prev();
+        }
+        let needed = progress
+            .iter_mut()
+            .map(|(_, follower)| follower.keeps_after(dropped, cheapest));
         needed.min().unwrap_or(dropped)
     }
 

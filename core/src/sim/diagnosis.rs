@@ -62,6 +62,8 @@ pub(super) enum Finding {
         is_way_back: bool,
         is_news: bool,
     },
+    /// A Raft server no longer counts for check-quorum, because a write has waited so long for its full disk.
+    Withdrawn(Duration),
     /// A client's handshake has met a cut link while the timeout of its session runs.
     Unreachable(ServerId),
     /// A new session has another timeout than its client has asked for, because of a limit of so many ticks.
@@ -227,6 +229,9 @@ impl Explain for Diagnosis {
                     laden(cargo.as_ref())
                 )
             }
+            Finding::Withdrawn(_) => {
+                "no longer counts towards the majority that keeps a leader in office".into()
+            }
             Finding::Unreachable(server) => format!("tries the unreachable server {server}"),
             Finding::OtherTimeout { asked, granted, .. } => {
                 format!(
@@ -253,6 +258,9 @@ impl Explain for Diagnosis {
             }
             Finding::OtherTimeout { ticks, .. } => format!("a server grants at least {ticks} ticks"),
             Finding::OneWay { client, server } => needs_both_directions(server.into(), client.into()),
+            Finding::Withdrawn(waited) => {
+                format!("a write has waited {} ms for its full disk, and a real server would have exited", waited.as_millis())
+            }
             Finding::Unreachable(_) => {
                 "it does not know that the link is cut. The wait uses up part of its session timeout".into()
             }
@@ -300,9 +308,10 @@ impl Explain for Diagnosis {
         match &*self.0 {
             Finding::SlowLink { peer, .. } => FactKind::Timeout.gist().peer(*peer),
             Finding::Watches { path, .. } => FactKind::Other.gist().key(Some(path)),
-            Finding::Remark(_) | Finding::Act(_) | Finding::OtherTimeout { .. } => {
-                FactKind::Other.gist()
-            }
+            Finding::Remark(_)
+            | Finding::Act(_)
+            | Finding::OtherTimeout { .. }
+            | Finding::Withdrawn(_) => FactKind::Other.gist(),
             Finding::Discarded(_) => FactKind::Routine.gist(),
             Finding::Requested { .. } => FactKind::Act.gist(),
             Finding::Stalled { message, .. } => FactKind::Routine.gist().peer(message.to),

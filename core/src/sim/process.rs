@@ -28,8 +28,10 @@ pub(crate) trait Process {
     /// Tells the server that links have a bandwidth.
     fn enable_pacing(&mut self) {}
 
-    /// Under Raft: tells the server that a write has long waited for its full disk.
-    fn note_failed_write(&mut self) {}
+    /// Tells the server that a write has long waited for its full disk. Returns whether it withdraws from now on.
+    fn note_failed_write(&mut self) -> bool {
+        false
+    }
 
     /// Tells the server whether its disk still writes its last snapshot.
     fn set_writing_snapshot(&mut self, _is_writing: bool) {}

@@ -177,7 +177,12 @@ impl Settings {
             _ if self.protocol.has(Ability::Campaigns) => {
                 let replica = self.raft_settings();
                 replica.validate()?;
-                let answer = (self.link.latency.0 + self.storage) * 2;
+                let own = if self.protocol.runs_raft() {
+                    replica.time_lost_to_own_vote(self.storage)
+                } else {
+                    self.storage
+                };
+                let answer = own + self.link.latency.0 * 2 + self.storage;
                 let limit = replica.election_timeout.1;
                 if self.servers > 1 && answer >= limit {
                     return Err(SettingsError::VotesTooLate { answer, limit });

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use super::clients::ClientMachine;
 use super::commit::Commit;
+use super::diagnosis::Finding;
 use super::fact::{Fact, Record, WorldFact};
 use super::lies::Lie;
 use super::network::Network;
@@ -430,7 +431,27 @@ impl World {
         }
     }
 
+    /// Tells a server that its disk is full, once a write has waited so long that a real server would have exited.
+    fn report_full_disk(&mut self, id: ServerId) {
+        let limit = if self.settings.protocol.has(Ability::Epochs) {
+            let zab = self.settings.zab_settings();
+            zab.init_time().max(zab.sync_time())
+        } else {
+            self.settings.raft.stall_limit()
+        };
+        let node = &mut self.nodes[id.position()];
+        if node.disk.has_failed_for(limit, self.now)
+            && let Some(occupant) = &mut node.occupant
+            && occupant.process_mut().note_failed_write()
+        {
+            self.record(Some(id.into()), Finding::Withdrawn(limit).into());
+        }
+    }
+
     pub(super) fn step_server(&mut self, id: ServerId, input: Input) {
+        if self.nodes[id.position()].disk.is_full() {
+            self.report_full_disk(id);
+        }
         let node = &mut self.nodes[id.position()];
         let Some(occupant) = &mut node.occupant else {
             return;
@@ -445,9 +466,6 @@ impl World {
         let process = occupant.process_mut();
         if self.network.has_bandwidth {
             process.enable_pacing();
-        }
-        if (node.disk).has_failed_for(self.settings.raft.stall_limit(), self.now) {
-            process.note_failed_write();
         }
         if let Some(probe) = &mut self.probe {
             probe.before_step(id, process, &input);

@@ -145,7 +145,7 @@ impl<T: Payload> Replica<T> {
                 return self.look_for_leader(LookingReason::QuorumLost { synced }, turn);
             }
         }
-        if self.is_held_up_by_own_disk(turn.now) && self.is_dispensable() {
+        if self.is_held_up_by_own_disk() && self.is_dispensable() {
             self.election.awaits_disk.0 = true;
             return self.give_up_leading(turn);
         }
@@ -153,21 +153,14 @@ impl<T: Payload> Replica<T> {
         self.ping(turn);
     }
 
-    /// Whether the oldest proposal has waited for the leader's own disk beyond both limits. `ZooKeeper`'s leader exits when
-    /// such a write fails (`SyncRequestProcessor.run`).
-    fn is_held_up_by_own_disk(&mut self, now: Time) -> bool {
-        let id = self.id;
-        let limit = self.settings.init_time().max(self.settings.sync_time());
-        let Some(leading) = self.leading_mut() else {
-            return false;
-        };
-        let oldest = leading.outstanding.front();
-        let unstored = oldest.filter(|proposal| !proposal.acks.contains(&id));
-        leading.unstored.0 = unstored.map(|proposal| match leading.unstored.0 {
-            Some((zxid, since)) if zxid == proposal.entry.zxid => (zxid, since),
-            _ => (proposal.entry.zxid, now),
-        });
-        (leading.unstored.0).is_some_and(|(_, since)| now.since(since) >= limit)
+    /// Whether the oldest proposal waits for the leader's own disk, which has failed. `ZooKeeper`'s leader exits then
+    /// (`SyncRequestProcessor.run`).
+    fn is_held_up_by_own_disk(&self) -> bool {
+        let mut outstanding = self.outstanding();
+        self.has_failed_write.0
+            && outstanding
+                .next()
+                .is_some_and(|(_, acks)| !acks.contains(&self.id))
     }
 
     /// Whether the other voters are a quorum without this server. If not, another leader would only wait for its disk, too.

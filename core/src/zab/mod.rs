@@ -111,6 +111,8 @@ pub struct Replica<T: Payload> {
     snapshot_after: Option<u64>,
     /// Whether the disk still writes the last snapshot. The host sets this.
     pub(crate) is_writing_snapshot: Unhashed<bool>,
+    /// Whether a write has long waited for the full disk, as the owner says. The next confirmation ends that.
+    pub(crate) has_failed_write: Unhashed<bool>,
     pub(crate) notes: Notes<Check>,
 }
 
@@ -141,6 +143,7 @@ impl<T: Payload> Replica<T> {
             designated: None,
             snapshot_after: None,
             is_writing_snapshot: Unhashed(false),
+            has_failed_write: Unhashed(false),
             notes: Notes::CLOSED,
         };
         let turn = &mut Turn { now, random, out };
@@ -219,6 +222,7 @@ impl<T: Payload> Replica<T> {
     /// it belonged to.
     fn stored(&mut self, token: Token, turn: &mut Turn<'_, T>) {
         let mut due = self.disk.confirm(token).into_iter();
+        self.has_failed_write.0 = false;
         if self.disk.may_write_queue() {
             self.disk.write_queue(turn.out);
         }

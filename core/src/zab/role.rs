@@ -175,8 +175,6 @@ pub(super) struct Leading<T: Payload> {
     pub(super) tick: u64,
     /// Half a tick has passed since the last whole one.
     pub(super) half: bool,
-    /// The oldest proposal, if the leader's own disk has not stored it, and when the leader first noticed that.
-    pub(super) unstored: Unhashed<Option<(Zxid, Time)>>,
 }
 
 /// How far a leader has come.

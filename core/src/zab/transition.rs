@@ -11,7 +11,7 @@ use super::log::database::Database;
 use super::message::Channel;
 use super::role::{Attempt, LeaderStage, Leading, LearnerStage, Learning, Standing, SyncMode};
 use super::{Check, Replica};
-use crate::digest::{HashedIfSet, Unhashed};
+use crate::digest::HashedIfSet;
 use crate::ids::{ServerId, Zxid};
 use crate::sorted::SortedMap;
 
@@ -111,7 +111,6 @@ impl<T: Payload> Replica<T> {
             pending_syncs: SortedMap::new(),
             tick: 0,
             half: false,
-            unstored: Unhashed(None),
         });
         turn.set_timer(Timer::Quorum, self.settings.init_time());
         if let Some(wait) = self.settings.max_time_to_wait_for_epoch {

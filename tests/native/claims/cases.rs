@@ -33,6 +33,10 @@ const CASES: &[(&str, &str)] = &[
         "S2 joins only when a majority of its voters name S3 as their leader, but S4 is still an observer.",
     ),
     (
+        "protocol etcd; wait 1s; client A put k 1; client A get k --consistency s; until client A idle",
+        "get k",
+    ),
+    (
         "servers 3; timeout S1; wait 200ms; pause S2; transfer S1 -> S2; wait 10ms",
         "S2 is paused",
     ),
@@ -426,11 +430,6 @@ const TRAPS: &[(&str, &str, &str)] = &[
         "protocol zab; servers 3; until S3 leader; wait 300ms; disk S3 full; request S3; request S3",
         "S3",
         "has appended x = 2",
-    ),
-    (
-        "protocol zab; servers 5; seed 5493; wait 800ms; partition S1 S2 | S3 S4; wait 750408us; disk S4 120ms; client B create /d; wait 9482us; reconfigure S3 S4 S5; crash S2; wait 16832us; crash S1; crash S4; wait 100ms",
-        "S5 leads.",
-        "as soon as its own disk",
     ),
     (
         "seed 5201; wait 71719us; client A create /e ephemeral; client A recipe lock /l; client B recipe lock /l; wait 71719us; crash S2; wait 42765us; isolate S5; wait 775468us; cut S1 -> S3",

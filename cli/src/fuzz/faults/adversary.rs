@@ -220,6 +220,9 @@ impl Adversary {
                 for (at, command) in handshakes::strike(&trial.world, self.at_handshakes, dice) {
                     self.plan(at, command);
                 }
+                if let Some(leave) = handshakes::interrupt(&trial.world, self.at_handshakes, dice) {
+                    trial.command(&leave);
+                }
                 continue;
             }
             let now = trial.world.now();

@@ -2,7 +2,7 @@
 //! server in several messages, and a fault can come between any two of them.
 
 use quorumscope_core::ids::{ClientId, Endpoint, ServerId};
-use quorumscope_core::script::Command;
+use quorumscope_core::script::{ClientAction, Command};
 use quorumscope_core::sim::{BodyKind, World};
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::zookeeper::FrameKind;
@@ -28,6 +28,20 @@ pub(crate) fn strike(world: &World, rate: u64, dice: &mut Dice) -> Vec<(Time, Co
         ) if dice.percent(rate) => commands(world.now(), &script(world, client, server, dice)),
         _ => Vec::new(),
     }
+}
+
+/// A client that has just got a frame leaves its server before the next one arrives, in `rate` cases of a hundred.
+pub(crate) fn interrupt(world: &World, rate: u64, dice: &mut Dice) -> Option<Command> {
+    let receiver = world.arrived().filter(|_| rate > 0)?.to;
+    let Endpoint::Client(client) = receiver else {
+        return None;
+    };
+    let has_next = world.network().flying().any(|next| next.to == receiver);
+    (has_next && dice.percent(rate)).then(|| {
+        let server = any_server(world, dice).into();
+        let action = ClientAction::Connect { server };
+        Command::Client { client, action }
+    })
 }
 
 fn script(world: &World, client: ClientId, server: ServerId, dice: &mut Dice) -> String {

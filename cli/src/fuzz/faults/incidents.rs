@@ -78,31 +78,35 @@ impl Incidents {
 
     /// The steps of an incident that begins now.
     pub(crate) fn begin(&mut self, world: &World) -> Vec<(Time, Command)> {
-        let dice = &mut self.dice;
-        let script = match dice.weighted(&INCIDENTS) {
-            Incident::ClientSleeps => client_sleeps(world, dice),
-            Incident::SessionTakenOver => session_taken_over(world, dice),
-            Incident::SessionLeftBehind => session_left_behind(world, dice),
-            Incident::OddTimeout => odd_timeout(world, dice),
-            Incident::FewServers => few_servers(world, dice),
-            Incident::ClockSet => Some(clock_set(world, dice)),
-            Incident::NarrowLinks => {
-                let (bytes, end) = (bytes(dice), dice.span(50_000, 2_000_000));
-                Some(format!(
-                    "at 0ms network bandwidth {bytes}B/s\nat {end} network normal"
-                ))
-            }
-            Incident::NarrowDisk => {
-                let server = any_server(world, dice);
-                let (bytes, end) = (bytes(dice), dice.span(50_000, 2_000_000));
-                Some(format!(
-                    "at 0ms disk {server} bandwidth {bytes}B/s\nat {end} disk {server} ok"
-                ))
-            }
-            Incident::SlowDisks => Some(slow_disks(world, dice)),
-        };
-        commands(world.now(), &script.unwrap_or_default())
+        draw(world, &mut self.dice)
     }
+}
+
+/// The steps of any incident that begins now.
+pub(crate) fn draw(world: &World, dice: &mut Dice) -> Vec<(Time, Command)> {
+    let script = match dice.weighted(&INCIDENTS) {
+        Incident::ClientSleeps => client_sleeps(world, dice),
+        Incident::SessionTakenOver => session_taken_over(world, dice),
+        Incident::SessionLeftBehind => session_left_behind(world, dice),
+        Incident::OddTimeout => odd_timeout(world, dice),
+        Incident::FewServers => few_servers(world, dice),
+        Incident::ClockSet => Some(clock_set(world, dice)),
+        Incident::NarrowLinks => {
+            let (bytes, end) = (bytes(dice), dice.span(50_000, 2_000_000));
+            Some(format!(
+                "at 0ms network bandwidth {bytes}B/s\nat {end} network normal"
+            ))
+        }
+        Incident::NarrowDisk => {
+            let server = any_server(world, dice);
+            let (bytes, end) = (bytes(dice), dice.span(50_000, 2_000_000));
+            Some(format!(
+                "at 0ms disk {server} bandwidth {bytes}B/s\nat {end} disk {server} ok"
+            ))
+        }
+        Incident::SlowDisks => Some(slow_disks(world, dice)),
+    };
+    commands(world.now(), &script.unwrap_or_default())
 }
 
 /// The commands of a script whose times count from `now`.

@@ -38,6 +38,9 @@ pub(crate) fn change(world: &World, via: ServerId, dice: &mut Dice) -> Option<Co
         Change::Anything => {
             let servers = (1..=world.servers()).map(ServerId::new);
             voters = servers.filter(|_| dice.percent(50)).collect();
+            if dice.percent(50) {
+                learners.extend(configuration.voters());
+            }
         }
         Change::Leave => {
             let via = Some(via.into());

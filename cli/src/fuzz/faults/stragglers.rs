@@ -1,4 +1,4 @@
-//! Messages of an election that are held until their receiver has gone on to a later term or epoch.
+//! Messages that are held until their receiver has gone on to a later term or epoch.
 
 use quorumscope_core::ids::{Endpoint, MessageId, ServerId};
 use quorumscope_core::script::Command;
@@ -10,7 +10,7 @@ use crate::fuzz::dice::Dice;
 
 #[derive(Default)]
 pub(crate) struct Stragglers {
-    /// After how many events of a hundred a message is held, while no server leads.
+    /// After how many events of a hundred a message is held, while no server leads. Under a leader, it is of a thousand.
     rate: u64,
     held: Vec<Straggler>,
 }
@@ -20,6 +20,8 @@ struct Straggler {
     receiver: ServerId,
     /// The term that the receiver has to leave behind.
     term: u64,
+    /// The sender, if the receiver also has to be ahead of it. The reply then brings the sender a new term.
+    behind: Option<ServerId>,
 }
 
 impl Stragglers {
@@ -38,14 +40,23 @@ impl Stragglers {
         dice: &mut Dice,
     ) -> Vec<(Time, Command)> {
         let term_of = |server| world.outline(server).map_or(0, |outline| outline.accepted);
-        let is_stale =
-            |held: &mut Straggler| held.receiver == server && held.term < term_of(server);
+        let is_stale = |held: &mut Straggler| {
+            held.receiver == server
+                && held.term.max(held.behind.map_or(0, term_of)) < term_of(server)
+        };
         let mut plan = Vec::new();
         for Straggler { message, .. } in self.held.extract_if(.., is_stale) {
             let at = world.now() + dice.span(1, 100_000);
             plan.push((at, Command::Release { message }));
         }
-        if self.rate == 0 || leader_of(world).is_some() || !dice.percent(self.rate) {
+        let chances = || {
+            if leader_of(world).is_some() {
+                1_000
+            } else {
+                100
+            }
+        };
+        if self.rate == 0 || dice.below(chances()) >= self.rate {
             return plan;
         }
         let sent = world.network().flying();
@@ -58,6 +69,7 @@ impl Stragglers {
                 message,
                 receiver,
                 term: term_of(server).max(term_of(receiver)),
+                behind: dice.percent(50).then_some(server),
             });
             plan.push((world.now(), Command::Hold { message }));
         }

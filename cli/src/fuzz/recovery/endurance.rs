@@ -9,10 +9,12 @@ use quorumscope_core::time::Duration;
 use quorumscope_core::view::leader_of;
 
 use super::calm::{
-    ALIVE, Failed, PATIENCE, ask, dismiss_clients, gather, serve, settle_sessions, wait_until,
+    ALIVE, Failed, PATIENCE, ask, dismiss_clients, end_faults, gather, serve, settle_sessions,
+    wait_until,
 };
 use super::demands::demand;
 use crate::fuzz::dice::{Beside, Dice};
+use crate::fuzz::faults::incidents;
 use crate::fuzz::trial::Trial;
 
 #[derive(Clone, Copy)]
@@ -21,6 +23,7 @@ enum Burden {
     ServerLost,
     SlowDisks,
     LeaderSleeps,
+    Incident,
 }
 
 /// A `multi` that cannot be done, and what an application is told of it.
@@ -48,7 +51,7 @@ pub(crate) fn endure(trial: &mut Trial, seed: u64) -> Result<(), Failed> {
     let [request, answered] = FAILS;
     ask(trial, &["client Z open".to_owned()], request, answered)?;
     let mut dice = Beside::Endurance.dice(seed);
-    let mut burdens = vec![Burden::ClockSetBack];
+    let mut burdens = vec![Burden::ClockSetBack, Burden::Incident];
     if trial.world.servers() > 2 {
         burdens.extend([Burden::ServerLost, Burden::LeaderSleeps]);
     }
@@ -60,6 +63,7 @@ pub(crate) fn endure(trial: &mut Trial, seed: u64) -> Result<(), Failed> {
         Burden::ServerLost => server_lost(trial, &mut dice),
         Burden::SlowDisks => slow_disks(trial, &mut dice),
         Burden::LeaderSleeps => leader_sleeps(trial),
+        Burden::Incident => incident(trial, &mut dice),
     }?;
     if trial.world.servers() > 2 {
         server_falls_silent(trial, &mut dice)?;
@@ -105,6 +109,22 @@ fn settle_members(trial: &mut Trial) -> Result<(), Failed> {
     dismiss_clients(trial);
     trial.pass(Duration::from_secs(1));
     gather(trial)?;
+    wait_until(trial, ALIVE, PATIENCE)
+}
+
+/// An incident strikes while the only client merely pings, so that no request hides what it does to a session.
+fn incident(trial: &mut Trial, dice: &mut Dice) -> Result<(), Failed> {
+    dismiss_clients(trial);
+    trial.order("client Z kill");
+    serve(trial, &["client Z open timeout 2s".to_owned()])?;
+    let mut steps = incidents::draw(&trial.world, dice);
+    steps.sort_by_key(|(at, _)| *at);
+    for (at, command) in steps {
+        trial.pass(at.since(trial.world.now()));
+        trial.command(&command);
+    }
+    end_faults(trial);
+    trial.pass(Duration::from_secs(3));
     wait_until(trial, ALIVE, PATIENCE)
 }
 

@@ -3,7 +3,7 @@
 use quorumscope_core::ids::{Endpoint, ServerId};
 use quorumscope_core::raft::PreVote;
 use quorumscope_core::server::ServerRole;
-use quorumscope_core::sim::World;
+use quorumscope_core::sim::{Disk, World};
 use quorumscope_core::spec::Ability;
 use quorumscope_core::time::{Duration, Time};
 
@@ -115,7 +115,7 @@ pub(crate) fn stalls_in_reality(trial: &Trial, majority: &Majority) -> bool {
     is_disrupted || follows_powerless_leader(world, majority)
 }
 
-/// Under Raft: a faulty or removed server keeps raising the term. Voters must be loyal to their leader (dissertation
+/// Under Raft: a removed server, or one with a faulty link, keeps raising the term. Voters must be loyal to their leader (dissertation
 /// §4.2.3), and candidates must ask for pre-votes (§9.6), to prevent that.
 fn keeps_being_deposed(trial: &Trial, majority: &Majority) -> bool {
     let raft = trial.world.settings().raft;
@@ -124,9 +124,14 @@ fn keeps_being_deposed(trial: &Trial, majority: &Majority) -> bool {
         PreVote::On => raft.check_quorum,
         PreVote::Strict => true,
     };
+    let has_faulty_link = |server| {
+        let mut others = majority.sound.iter().chain(&majority.faulty);
+        majority.faulty.contains(&server)
+            && others.any(|other| !are_linked(&trial.world, server, *other))
+    };
     let disrupts = |draw: &Draw| {
         majority.sound.contains(&draw.follower)
-            && (draw.is_outsider || !majority.sound.contains(&draw.candidate))
+            && (draw.is_outsider || has_faulty_link(draw.candidate))
     };
     !is_guarded && trial.elections.are_repeated(trial.world.now(), disrupts)
 }
@@ -163,23 +168,28 @@ fn follows_powerless_leader(world: &World, majority: &Majority) -> bool {
     leaders.any(|leader| !majority.sound.contains(&leader) && keeps_office_in_vain(world, leader))
 }
 
-/// Whether a server leads, cannot commit, and has no reason to step down.
+/// Whether a server leads, cannot commit in time, and has no reason to step down. Check-quorum accepts a majority
+/// whose disks are merely slow (etcd/raft's `MsgCheckQuorum`; ZooKeeper's `Leader.lead`).
 pub(crate) fn keeps_office_in_vain(world: &World, leader: ServerId) -> bool {
     let settings = world.settings();
-    settings.protocol.runs_raft()
-        && !settings.raft.check_quorum
-        && world.leads(leader)
+    let has_room = |disk: &Disk| !disk.is_full();
+    let is_prompt = |disk: &Disk| has_room(disk) && disk.latency() < HOPELESS;
+    let checks = !settings.protocol.runs_raft() || settings.raft.check_quorum;
+    world.leads(leader)
         && is_awake(world, leader)
-        && !can_commit(world, leader)
+        && !reaches_majority(world, leader, is_prompt)
+        && (!checks || reaches_majority(world, leader, has_room))
 }
 
-/// Whether a majority of a leader's voters is awake, exchanges messages with it, and stores them.
-fn can_commit(world: &World, leader: ServerId) -> bool {
-    let stores = |voter| {
-        is_awake(world, voter) && are_linked(world, leader, voter) && can_write(world, voter)
+/// Whether a majority of a leader's voters is awake, exchanges messages with it, and has disks that are `good`.
+fn reaches_majority(world: &World, leader: ServerId, good: impl Fn(&Disk) -> bool) -> bool {
+    let helps = |voter| {
+        is_awake(world, voter)
+            && are_linked(world, leader, voter)
+            && world.node(voter).is_some_and(|node| good(node.disk()))
     };
     let members = world.configuration_of(leader);
-    members.is_some_and(|members| members.is_majority(stores))
+    members.is_some_and(|members| members.is_majority(helps))
 }
 
 /// Whether messages pass in both directions, and sooner than [`HOPELESS`].
@@ -193,11 +203,6 @@ fn are_linked(world: &World, one: ServerId, other: ServerId) -> bool {
 fn is_awake(world: &World, server: ServerId) -> bool {
     let node = world.node(server);
     node.is_some_and(|node| node.is_up() && !node.is_paused())
-}
-
-fn can_write(world: &World, server: ServerId) -> bool {
-    let node = world.node(server);
-    node.is_some_and(|node| !node.disk().is_full() && node.disk().latency() < HOPELESS)
 }
 
 #[cfg(test)]
@@ -254,5 +259,8 @@ mod tests {
             "",
             "timeout S3; wait 200ms; cut S1 -> S3; wait 50ms"
         ));
+        let needs_own_disk = |disk| format!("timeout S3; wait 200ms; cut S1 S3; disk S3 {disk}");
+        assert!(is_excused("set check-quorum on", &needs_own_disk("3s")));
+        assert!(!is_excused("set check-quorum on", &needs_own_disk("full")));
     }
 }

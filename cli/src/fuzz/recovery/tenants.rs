@@ -255,13 +255,20 @@ impl Tenants {
     pub(super) fn ask(&self, trial: &mut Trial) -> Result<(), Failed> {
         let service = Service::of(&trial.world);
         for &Tenant { client, must_last } in &self.0 {
+            // The event comes first, because a request that fails would make the client move to a server that has it.
+            let is_over = service.is_over(client);
+            demand_of(
+                trial,
+                client,
+                &format!("{} or {is_over}", service.is_told(client)),
+            )?;
             let write = service.write(&format!("by-{client}"));
             trial.order(&format!("client {client} {write}"));
             let is_served = format!("client {client} idle and {}", service.is_told(client));
             let condition = if must_last {
                 format!("{is_served} and {}", service.is_held(client))
             } else {
-                format!("{is_served} or {}", service.is_over(client))
+                format!("{is_served} or {is_over}")
             };
             demand_of(trial, client, &condition)?;
         }

@@ -9,14 +9,15 @@ use super::{AC2CF1B, assert_extends, json};
 fn released_scenarios_run_as_they_did() {
     // This release's digests cover all internal state, so they also notice a packet that waits at a cut.
     let with_cuts = [
-        "scenarios/late-confirmation.scope",
         "scenarios/zab-committed-untold.scope",
         "scenarios/zab-leader-behind.scope",
         "scenarios/zab-paper-figure-1.scope",
         "scenarios/zab-uncommitted-kept.scope",
     ];
-    // They also cover the timer of an observer that looks for a leader after the script's end.
-    let changed = [&with_cuts[..], &["scenarios/zab-observer.scope"]].concat();
+    // They also cover the timer of an observer that looks for a leader after the script's end, and the write
+    // by which a learner stores a configuration during its synchronisation.
+    let internal = ["scenarios/zab-grow.scope", "scenarios/zab-observer.scope"];
+    let changed = [&with_cuts[..], &internal].concat();
     AC2CF1B.assert_scenarios(77, &changed, "ac2cf1b");
 }
 

@@ -35,7 +35,8 @@ const ALL: [Release; 8] = [
 ];
 
 /// The scenarios that meet a fault which has been corrected since. `docs/reference/upgrade-steps.md` describes each fault.
-const CORRECTED: [&str; 5] = [
+const CORRECTED: [&str; 6] = [
+    "scenarios/late-confirmation.scope",
     "scenarios/lock-fencing.scope",
     "scenarios/lock-without-herd.scope",
     "scenarios/zab-epoch-race.scope",

@@ -67,7 +67,7 @@ fn a_course_folder_builds() {
 }
 
 #[test]
-fn a_fuzz_result_merges_with_a_new_share_and_a_finding_still_fails() {
+fn a_fuzz_result_merges_with_a_new_share_and_a_finding_still_runs() {
     let share = scratch("share-1.json");
     let line = "fuzz --seeds 0..8 --duration 1s --partition 1/2 --json";
     fs::write(&share, V0_1_1.call(line, None).1).unwrap();
@@ -78,8 +78,9 @@ fn a_fuzz_result_merges_with_a_new_share_and_a_finding_still_fails() {
         "{err}"
     );
 
-    let (code, out, _) = V0_1_1.call("check fuzz/finding.scope", None);
-    assert!(code == 1 && out.contains("leader_completeness"), "{out}");
+    // This finding rests on a candidate that stands again before its slow disk has stored its term, which is corrected.
+    let (code, out, _) = V0_1_1.call("run --json fuzz/finding.scope", None);
+    assert_eq!((code, json(&out)["time"].as_f64()), (0, Some(2_566.0)));
 }
 
 #[test]

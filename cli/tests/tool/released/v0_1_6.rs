@@ -6,6 +6,7 @@ use super::{V0_1_6, assert_keeps, json, scratch};
 fn released_scenarios_run_as_they_did() {
     let corrected = [
         "scenarios/variant-longest-log-wins.scope",
+        "scenarios/late-confirmation.scope",
         "scenarios/lock-without-herd.scope",
         "scenarios/zab-leader-behind.scope",
         "scenarios/zab-paper-figure-1.scope",

@@ -30,7 +30,10 @@ fn last_view(script: &Path) -> Value {
 fn released_scenarios_run_as_they_did() {
     let changed = [
         &WITH_CUT_CLIENTS[..],
-        &["scenarios/lock-without-herd.scope"],
+        &[
+            "scenarios/late-confirmation.scope",
+            "scenarios/lock-without-herd.scope",
+        ],
     ]
     .concat();
     V0_1_7.assert_changed_scenarios(111, &changed, "0.1.7");

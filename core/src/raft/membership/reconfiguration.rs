@@ -180,7 +180,7 @@ impl<P: Payload> Replica<P> {
         };
         let stores = self.role() == Role::Leader && !self.has_failed_write.0;
         let follow = progress.iter().filter(move |(_, follower)| {
-            self.has_answered_lately(follower, now) && follower.follows_log()
+            self.has_answered_lately(follower, now) && follower.follows_log(self.log.base().index)
         });
         let follow = follow.map(|(id, _)| *id);
         follow.chain(stores.then_some(self.id))

@@ -197,12 +197,12 @@ impl Progress {
         }
     }
 
-    /// Whether the leader sends the entries right after those that match. One message that overtakes another makes the
+    /// Whether the leader, whose log begins after `base`, sends the entries right after those that match. One message that overtakes another makes the
     /// leader probe for a moment, which says nothing about the follower.
-    pub(in crate::raft) fn follows_log(&self) -> bool {
+    pub(in crate::raft) fn follows_log(&self, base: Index) -> bool {
         match self.mode {
             Mode::Probe { .. } => {
-                self.match_index > Index::ZERO && self.next_index == self.match_index.next()
+                self.match_index > base && self.next_index == self.match_index.next()
             }
             Mode::Replicate { .. } => true,
             Mode::Snapshot(_) => false,
@@ -323,12 +323,12 @@ impl Progress {
     }
 
     /// After which entry the leader must keep its log, if it would keep the entries after `kept` anyway. A follower needs
-    /// those after its snapshot until it has caught up or is stalled. Otherwise it would get one snapshot after another.
-    pub(in crate::raft) fn keeps_after(&mut self, kept: Index, advances: bool) -> Index {
+    /// those after its snapshot, or it would get one snapshot after another. Before `cheapest`, a snapshot costs less.
+    pub(in crate::raft) fn keeps_after(&mut self, kept: Index, cheapest: Index) -> Index {
         if let Some(transfer) = self.transfer() {
             return kept.min(transfer.last);
         }
-        self.follows_snapshot.0 &= advances && self.match_index < kept;
+        self.follows_snapshot.0 &= (cheapest..kept).contains(&self.match_index);
         if self.follows_snapshot.0 {
             self.match_index
         } else {
@@ -361,7 +361,7 @@ impl Progress {
 
     /// A heartbeat goes out: whether what was sent of a snapshot is overdue. A follower that is
     /// silent for too long is probed, and not before something is heard of it.
-    pub(in crate::raft) fn overdue(&mut self, is_link_busy: bool) -> Overdue {
+    pub(in crate::raft) fn overdue(&mut self, is_link_busy: bool, extra_beats: u32) -> Overdue {
         let Mode::Snapshot(transfer) = &mut self.mode else {
             return Overdue::No;
         };
@@ -373,7 +373,7 @@ impl Progress {
         let beats = transfer.unanswered;
         match beats {
             ..OVERDUE => Overdue::No,
-            OVERDUE..PATIENCE => Overdue::Chunk,
+            _ if beats < PATIENCE + extra_beats => Overdue::Chunk,
             _ => {
                 self.next_index = self.match_index.next();
                 self.mode = Mode::Probe { waiting: true };

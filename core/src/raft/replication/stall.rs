@@ -18,12 +18,25 @@ impl Settings {
     pub(crate) fn stall_limit(&self) -> Duration {
         self.election_timeout.0 * STALL_TIMEOUTS
     }
+
+    /// How much of its election timeout a candidate surely spends on a write of this length. During a longer write, its
+    /// timer may start again.
+    pub(crate) fn time_lost_to_own_vote(&self, write: Duration) -> Duration {
+        if write < self.election_timeout.0 {
+            write
+        } else {
+            Duration::ZERO
+        }
+    }
 }
 
 impl<P: Payload> Replica<P> {
     /// A write has waited for a full disk for the [stall limit](Settings::stall_limit). The next confirmation ends that.
-    pub(crate) const fn note_failed_write(&mut self) {
+    /// Returns whether the server withdraws from now on.
+    pub(crate) const fn note_failed_write(&mut self) -> bool {
+        let had_withdrawn = self.has_withdrawn();
         self.has_failed_write.0 = true;
+        self.has_withdrawn() && !had_withdrawn
     }
 
     /// Whether this server keeps out of check-quorum's count. Its answers would keep a leader in office that cannot commit.

@@ -236,7 +236,16 @@ impl<P: Payload> Replica<P> {
         let Some(transfer) = progress.transfer() else {
             return;
         };
-        match progress.overdue(progress.pacer.is_link_busy(now, &settings)) {
+        // A follower that answers heartbeats is only slow to confirm, and would lose its pieces with the next snapshot.
+        let answers =
+            (progress.answered_at.0).is_some_and(|at| now.since(at) <= settings.election_timeout.0);
+        let beats = settings.stall_limit().as_micros() / settings.heartbeat.as_micros().max(1);
+        let extra_beats = if answers {
+            u32::try_from(beats).unwrap_or(u32::MAX / 2)
+        } else {
+            0
+        };
+        match progress.overdue(progress.pacer.is_link_busy(now, &settings), extra_beats) {
             Overdue::No => {}
             Overdue::Chunk => {
                 let offset = transfer.stored;

@@ -35,7 +35,9 @@ pub(crate) trait Server<S: Service>: Value {
     fn enable_pacing(&mut self) {}
 
     /// See [`Process::note_failed_write`].
-    fn note_failed_write(&mut self) {}
+    fn note_failed_write(&mut self) -> bool {
+        false
+    }
 
     /// Under Raft: has the server go by the members in its configuration file.
     fn force(&mut self, _members: crate::raft::Forced) {}
@@ -241,8 +243,8 @@ impl<S: Service> Process for HostedServer<S> {
         self.0.enable_pacing();
     }
 
-    fn note_failed_write(&mut self) {
-        self.0.note_failed_write();
+    fn note_failed_write(&mut self) -> bool {
+        self.0.note_failed_write()
     }
 
     fn force(&mut self, members: crate::raft::Forced) {

@@ -60,11 +60,9 @@ impl World {
         let Some(Occupant::Server(server)) = &mut node.occupant else {
             return;
         };
-        server.note_fate(
-            to,
-            message,
-            death.is_none().then(|| self.now.since(sent.sent)),
-        );
+        if matches!(message, PeerMessage::Forward(_)) {
+            server.note_forward_settled();
+        }
         if let (PeerMessage::Touch(sessions), None | Some(Death::Cut | Death::Lost)) =
             (message, death)
         {
@@ -72,7 +70,7 @@ impl World {
         }
     }
 
-    /// Tells a Raft follower that the network has taken its message, and will say what becomes of it.
+    /// Tells a Raft follower how TCP fares with a message that leaves. A narrow link acknowledges the first bytes at once.
     pub(in crate::sim) fn expect_delivery(
         &mut self,
         from: ServerId,
@@ -80,8 +78,13 @@ impl World {
         message: &PeerMessage,
     ) {
         let node = &mut self.nodes[from.position()];
-        if let Some(Occupant::Server(server)) = &mut node.occupant {
-            server.note_sent(node.clock.local(self.now), to, message);
+        if let Some(Occupant::Server(server)) = &mut node.occupant
+            && server.leader().is_some_and(|leader| leader != from)
+        {
+            let (network, ends) = (&self.network, (from.into(), to.into()));
+            let delay =
+                (!network.is_cut(ends.0, ends.1)).then(|| network.link(ends.0, ends.1).latency.0);
+            server.note_sent(node.clock.local(self.now), to, message, delay);
         }
     }
 
@@ -126,8 +129,8 @@ impl Process for Server {
         self.enable_pacing();
     }
 
-    fn note_failed_write(&mut self) {
-        self.note_failed_write();
+    fn note_failed_write(&mut self) -> bool {
+        self.note_failed_write()
     }
 
     fn set_writing_snapshot(&mut self, is_writing: bool) {

@@ -34,20 +34,18 @@ pub(super) fn of_majority(health: Health<'_>, servers: &[ServerId]) -> Option<Cl
 
 /// Under Raft: servers could win, but links and disks are too slow for any of them to collect its votes in time.
 pub(super) fn votes_too_late(health: Health<'_>) -> Option<Vec<Claim>> {
-    let (now, timeout) = (
-        health.world.now(),
-        health.world.settings().raft.election_timeout.1,
-    );
-    // Candidate and voter each write to their disk before they send.
-    let one_way = |from, to| disk(health, from) + latency(health, from, to);
+    let (now, settings) = (health.world.now(), health.world.settings().raft);
+    let timeout = settings.election_timeout.1;
     let wins_in_time = |id: ServerId| {
         let clock = health.world.nodes()[id.position()].clock();
         let limit = clock.true_time(clock.local(now) + timeout).since(now);
+        // Candidate and voter each write to their disk before they send.
+        let own = settings.time_lost_to_own_vote(disk(health, id));
         let delay = |voter| {
             if voter == id {
-                disk(health, id)
+                own
             } else {
-                one_way(id, voter) + one_way(voter, id)
+                own + latency(health, id, voter) + disk(health, voter) + latency(health, voter, id)
             }
         };
         health.elects(id, |voter| {

@@ -94,7 +94,7 @@ pub struct Server {
     watches: WatchTable,
     outbox: Outbox,
     reports: HashedIfSet<Reports>,
-    /// Under Raft: since when it has been sending to its leader, and nothing has arrived.
+    /// Under Raft: since when its messages to the leader have been lost or late.
     unheard_since: Unhashed<Option<Time>>,
     reads: Reads,
     leading: Option<Leading>,
@@ -122,6 +122,17 @@ impl Server {
         match &mut self.protocol {
             ByProtocol::Raft(side) => side.enable_pacing(),
             ByProtocol::Zab(_) => {}
+        }
+    }
+
+    /// A write has long waited for the server's full disk. Returns whether the server withdraws from now on.
+    pub(crate) const fn note_failed_write(&mut self) -> bool {
+        match &mut self.protocol {
+            ByProtocol::Raft(side) => side.replica.note_failed_write(),
+            ByProtocol::Zab(side) => {
+                side.replica.has_failed_write.0 = true;
+                false
+            }
         }
     }
 

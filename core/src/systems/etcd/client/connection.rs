@@ -101,10 +101,11 @@ impl Link {
     }
 
     pub(super) fn next_server(&self) -> ServerId {
-        let place = self
-            .servers
-            .iter()
-            .position(|server| *server == self.server);
+        self.server_after(self.server)
+    }
+
+    pub(super) fn server_after(&self, previous: ServerId) -> ServerId {
+        let place = self.servers.iter().position(|server| *server == previous);
         self.servers[place.map_or(0, |place| place + 1) % self.servers.len()]
     }
 

@@ -19,8 +19,8 @@ pub(super) struct Detour {
 }
 
 impl Client {
-    pub(super) fn begin_detour(&mut self, lease: LeaseId, cx: &mut Context<'_>) {
-        let (server, call) = (self.link.next_server(), self.next_call_id());
+    pub(super) fn begin_detour(&mut self, lease: LeaseId, server: ServerId, cx: &mut Context<'_>) {
+        let call = self.next_call_id();
         let connection = self.link.open(self.id, server, cx);
         self.detours.insert(connection, Detour { lease, server });
         let request = Arc::new(Request::LeaseKeepAlive(lease));
@@ -65,6 +65,20 @@ impl Client {
             if self.link.server() != Some(server) && !self.has_sent_write() {
                 self.leave(Loss::Slow, server, cx.now, cx);
             }
+        } else {
+            self.continue_detour(Detour { lease, server }, cx);
+        }
+    }
+
+    /// A detour has failed, so the renewal goes to the server after that one, until it would reach the client's own.
+    pub(super) fn continue_detour(&mut self, failed: Detour, cx: &mut Context<'_>) {
+        let next = self.link.server_after(failed.server);
+        let is_late = self
+            .leases
+            .get(&failed.lease)
+            .is_some_and(|kept| kept.is_late);
+        if is_late && self.link.server().is_some_and(|own| own != next) {
+            self.begin_detour(failed.lease, next, cx);
         }
     }
 

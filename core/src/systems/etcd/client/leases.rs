@@ -105,7 +105,7 @@ impl Client {
             self.call(Request::LeaseKeepAlive(lease), Purpose::Renew(lease), cx);
         }
         for lease in late {
-            self.begin_detour(lease, cx);
+            self.begin_detour(lease, self.link.next_server(), cx);
         }
         self.end_detours(cx);
     }

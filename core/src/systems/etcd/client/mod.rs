@@ -162,7 +162,9 @@ impl host::Client<Etcd> for Client {
                 response,
             } => self.on_detour_response(connection, response, cx),
             ClientEvent::Disconnected(connection) => {
-                self.detours.remove(&connection);
+                if let Some(detour) = self.detours.remove(&connection) {
+                    self.continue_detour(detour, cx);
+                }
             }
             ClientEvent::Timer(_) => self.alarm = None,
             ClientEvent::Connect(server) => self.move_to(server, cx),

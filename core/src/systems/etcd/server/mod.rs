@@ -175,8 +175,8 @@ impl host::Server<Etcd> for Server {
         self.replica.enable_pacing();
     }
 
-    fn note_failed_write(&mut self) {
-        self.replica.note_failed_write();
+    fn note_failed_write(&mut self) -> bool {
+        self.replica.note_failed_write()
     }
 
     fn force(&mut self, members: raft::Forced) {

@@ -128,8 +128,10 @@ impl Automaton for Producer {
                     None => self.handle_missing(role, stat),
                 }
             }
+            // The element may have been consumed before the queue was deleted.
+            Err(ErrorCode::NoNode) if self.looks => Move::Fail(ErrorCode::ConnectionLoss),
             // ZooKeeper's `DistributedQueue.offer` also creates the queue again.
-            Err(ErrorCode::NoNode) if !self.looks => {
+            Err(ErrorCode::NoNode) => {
                 self.asked = false;
                 Move::Restore
             }

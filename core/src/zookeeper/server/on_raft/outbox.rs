@@ -65,8 +65,8 @@ pub(in crate::zookeeper::server) struct Outbox {
     holds_back: bool,
     /// When they were last repeated because they were overdue.
     repeated_at: Unhashed<Time>,
-    /// When the last message with them has left, if the network says that it is still on its way.
-    pub(super) under_way_since: Unhashed<Option<Time>>,
+    /// How many messages with them are on their way, if the network says so, and when the last has left.
+    under_way: Unhashed<(u32, Time)>,
 }
 
 impl Outbox {
@@ -77,7 +77,7 @@ impl Outbox {
             commands: VecDeque::new(),
             holds_back: false,
             repeated_at: Unhashed(Time::ZERO),
-            under_way_since: Unhashed(None),
+            under_way: Unhashed((0, Time::ZERO)),
         }
     }
 
@@ -123,6 +123,15 @@ impl Outbox {
     pub(in crate::zookeeper::server) fn give_up(&mut self) {
         self.first += self.commands.len() as u64;
         self.commands.clear();
+    }
+
+    pub(super) const fn note_sent(&mut self, now: Time) {
+        self.under_way.0 = (self.under_way.0.0 + 1, now);
+    }
+
+    /// The network may duplicate a message, so more can arrive than have left.
+    pub(super) const fn note_settled(&mut self) {
+        self.under_way.0.0 = self.under_way.0.0.saturating_sub(1);
     }
 
     /// Whether the oldest command has waited for longer than `patience`: a message was lost.
@@ -238,9 +247,9 @@ impl Server {
         now: Time,
         out: &mut Vec<Output>,
     ) {
-        if self.raft().is_none() {
+        let ByProtocol::Raft(_) = self.protocol else {
             return;
-        }
+        };
         let (outbox, tick) = (&mut self.outbox, self.settings.tick);
         let is_abandoned = |oldest: &mut Outstanding| oldest.is_abandoned(now, &self.connections);
         while outbox.commands.pop_front_if(is_abandoned).is_some() {
@@ -252,8 +261,8 @@ impl Server {
         let waited = now.since(oldest.since);
         let pause = waited.fraction(1, 4).min(tick * MOST_PAUSE);
         let is_due = outbox.commands.len() <= FEW || now.since(outbox.repeated_at.0) >= pause;
-        let is_under_way =
-            (outbox.under_way_since.0).is_some_and(|since| now.since(since) < tick * MOST_PAUSE);
+        let (under_way, left_at) = outbox.under_way.0;
+        let is_under_way = under_way > 0 && now.since(left_at) < tick * MOST_PAUSE;
         if waited > tick && is_due && !is_under_way {
             outbox.repeated_at.0 = now;
             self.pass_on_outstanding(now, out);

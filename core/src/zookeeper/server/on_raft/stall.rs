@@ -3,46 +3,41 @@
 //! follower.
 
 use crate::ids::{ConnectionId, ServerId};
-use crate::server::{ByProtocol, Fact, Output, PeerMessage, Server, ServerFact};
+use crate::server::{Fact, Output, PeerMessage, Server, ServerFact};
 use crate::time::{Duration, Time};
 
+/// Sessions are measured in ticks, so a follower may go unheard for at least as many as Zab's `sync-limit` allows by default.
+const UNHEARD_TICKS: u64 = 3;
+
 impl Server {
-    /// See [`Replica::note_failed_write`](crate::raft::Replica::note_failed_write).
-    pub(crate) const fn note_failed_write(&mut self) {
-        if let ByProtocol::Raft(side) = &mut self.protocol {
-            side.replica.note_failed_write();
-        }
-    }
-
-    /// A message for `to` leaves. The network will say what becomes of it, as TCP's acknowledgements do.
-    pub(crate) fn note_sent(&mut self, now: Time, to: ServerId, message: &PeerMessage) {
-        if self.leader == Some(to) {
-            self.unheard_since.0.get_or_insert(now);
-        }
-        if matches!(message, PeerMessage::Forward(_)) {
-            self.outbox.under_way_since.0 = Some(now);
-        }
-    }
-
-    /// A message of this server has reached `to` after `delay`, or is lost if there is none.
-    pub(crate) fn note_fate(
+    /// A message for `to` leaves. `delay` is how long TCP will wait for the first acknowledgement, if one comes at all.
+    pub(crate) fn note_sent(
         &mut self,
+        now: Time,
         to: ServerId,
         message: &PeerMessage,
         delay: Option<Duration>,
     ) {
-        if self.leader == Some(to) && delay.is_some_and(|delay| Some(delay) < self.unheard_limit())
-        {
-            self.unheard_since.0 = None;
+        if self.leader == Some(to) {
+            let is_heard = delay.is_some_and(|delay| delay < self.unheard_limit());
+            self.unheard_since.0 = (!is_heard).then(|| self.unheard_since.0.unwrap_or(now));
         }
         if matches!(message, PeerMessage::Forward(_)) {
-            self.outbox.under_way_since.0 = None;
+            self.outbox.note_sent(now);
         }
     }
 
+    /// Forwarded commands have reached their receiver, or are lost.
+    pub(crate) const fn note_forward_settled(&mut self) {
+        self.outbox.note_settled();
+    }
+
     /// How long a follower may go unheard. After so long, it would also have given up a leader that it does not hear.
-    fn unheard_limit(&self) -> Option<Duration> {
-        Some(self.raft()?.settings().election_timeout.1)
+    fn unheard_limit(&self) -> Duration {
+        let election = self
+            .raft()
+            .map(|replica| replica.settings().election_timeout.1);
+        (self.settings.tick * UNHEARD_TICKS).max(election.unwrap_or_default())
     }
 
     pub(in crate::zookeeper::server) fn dismiss_clients_if_stalled(
@@ -53,8 +48,8 @@ impl Server {
         let (Some(replica), Some(leader)) = (self.raft(), self.leader) else {
             return;
         };
-        let silence = self.unheard_since.0.map(|since| now.since(since));
-        let is_unheard = silence >= self.unheard_limit();
+        let is_unheard =
+            (self.unheard_since.0).is_some_and(|since| now.since(since) >= self.unheard_limit());
         if !is_unheard && !replica.is_stalled(now) {
             return;
         }
