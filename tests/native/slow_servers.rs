@@ -1,6 +1,6 @@
 //! Raft beside a server whose disk or link stays slow, or whose disk stays full.
 
-use crate::play::{assert_passes, play, run, state_line};
+use crate::play::{assert_passes, play, state_line};
 
 #[test]
 fn a_follower_that_is_slower_than_the_writes_gets_a_new_snapshot_instead_of_all_entries() {
@@ -14,13 +14,10 @@ fn a_follower_that_is_slower_than_the_writes_gets_a_new_snapshot_instead_of_all_
 
 #[test]
 fn the_state_line_does_not_rule_out_a_candidate_that_waits_for_its_disk() {
-    let (mut player, _) = play(
-        "protocol etcd; timeout S1; until S1 leader and caught up; disk S2 1s; crash S1; timeout S2; wait 600ms",
-    );
-    let line = state_line(player.world());
+    let script = "protocol etcd; timeout S1; until S1 leader and caught up; disk S2 1s; crash S1; timeout S2; wait 600ms";
+    let line = state_line(play(script).0.world());
     assert!(!line.contains("cannot come back"), "{line}");
-    run(&mut player, "wait 5s");
-    assert!(quorumscope_core::view::leader_of(player.world()).is_some());
+    assert_passes(&format!("{script}; until leader"));
 }
 
 #[test]
