@@ -30,14 +30,23 @@ pub fn on_all_cores<T, R: Send>(
     cases: impl IntoIterator<Item = T, IntoIter: Send>,
     work: impl Fn(T) -> R + Sync,
 ) -> Vec<R> {
+    let cores = thread::available_parallelism().map_or(1, usize::from);
+    on_threads(cores, cases, work)
+}
+
+/// The same with a number of threads, for work that mostly waits.
+pub fn on_threads<T, R: Send>(
+    threads: usize,
+    cases: impl IntoIterator<Item = T, IntoIter: Send>,
+    work: impl Fn(T) -> R + Sync,
+) -> Vec<R> {
     let cases = Mutex::new(cases.into_iter().enumerate());
     let share = || -> Vec<_> {
         let own = std::iter::from_fn(|| cases.lock().unwrap().next());
         own.map(|(place, case)| (place, work(case))).collect()
     };
-    let cores = thread::available_parallelism().map_or(1, usize::from);
     let mut results: Vec<_> = thread::scope(|scope| {
-        let workers: Vec<_> = (0..cores).map(|_| scope.spawn(share)).collect();
+        let workers: Vec<_> = (0..threads).map(|_| scope.spawn(share)).collect();
         let shares = workers.into_iter().map(thread::ScopedJoinHandle::join);
         shares
             .flat_map(|share| share.unwrap_or_else(|cause| panic::resume_unwind(cause)))
