@@ -46,6 +46,15 @@ jobs:
       - uses: actions/checkout@v5
       - run: cargo xtask test --only controller --only doc --only etcd --only java --only go --only wasm --only windows --only hosts
 
+  # The outcomes depend on timing, so the real servers get a machine of their own.
+  ensemble:
+    if: github.event.pull_request.head.repo.full_name != github.repository
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v5
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: cargo xtask test --only ensemble
+
   install:
     if: github.event.pull_request.head.repo.full_name != github.repository
     runs-on: ubuntu-24.04
@@ -78,7 +87,7 @@ jobs:
   # Users keep a release for a whole course, so it waits for every check.
   release:
     if: github.ref_type == 'tag'
-    needs: [test, searches, slow, install, semver, trunk, program]
+    needs: [test, searches, slow, ensemble, install, semver, trunk, program]
     runs-on: ubuntu-24.04
     permissions:
       contents: write

@@ -186,8 +186,7 @@ fn translate(source: &Source, header: &Header, written: Vec<Step>) -> Result<Cas
         }
     }
     if source.is_lesson {
-        // After a fault, an election or an expiry may still be due.
-        let settles = if steps.iter().any(is_fault) {
+        let settles = if steps.iter().any(has_late_effects) {
             1500
         } else {
             300
@@ -235,12 +234,16 @@ fn translate(source: &Source, header: &Header, written: Vec<Step>) -> Result<Cas
     })
 }
 
-fn is_fault(step: &Step) -> bool {
+/// Whether an election, an expiry or the deletion of a container may follow the step.
+fn has_late_effects(step: &Step) -> bool {
     match step {
         Step::Command {
             command: Command::Client { action, .. },
             ..
-        } => *action == ClientAction::Kill,
+        } => match action {
+            ClientAction::Request(Operation::Create { mode, .. }) => mode.has_own_operation(),
+            _ => *action == ClientAction::Kill,
+        },
         Step::Command { .. } => true,
         _ => false,
     }

@@ -1,4 +1,4 @@
-//! Real programs for the tests: kazoo from `PyPI`, and ZooKeeper's Java clients and etcd from Debian.
+//! Real programs for the tests: kazoo from `PyPI`, and ZooKeeper, its Java clients and etcd from Debian.
 
 use crate::{apt, hosts};
 use anyhow::{Context, Result};
@@ -22,6 +22,21 @@ const ETCD: [(&str, &str); 2] = [
     ("/usr/bin/etcd", "etcd-server"),
     ("/usr/bin/etcdctl", "etcd-client"),
 ];
+
+/// The same for the real ensemble, its namespaces, and the network between them.
+const ENSEMBLE: [(&str, &str); 7] = [
+    ("/usr/share/java/zookeeper.jar", "libzookeeper-java"),
+    ("/usr/share/java/slf4j-simple.jar", "libslf4j-java"),
+    ("/usr/bin/javac", "default-jdk-headless"),
+    ("/usr/bin/setpriv", "util-linux"),
+    ("/usr/sbin/nft", "nftables"),
+    ("/bin/ip", "iproute2"),
+    ("/usr/bin/socat", "socat"),
+];
+
+pub(crate) fn install_ensemble() -> Result<()> {
+    install_missing(&ENSEMBLE)
+}
 
 pub(crate) fn install_java() -> Result<()> {
     install_missing(&JAVA)

@@ -51,7 +51,7 @@ enum Tier {
     OnRequest,
 }
 
-const STEPS: [Step; 21] = [
+const STEPS: [Step; 22] = [
     Step {
         name: "format",
         holds: "rustfmt has nothing to change",
@@ -151,6 +151,12 @@ const STEPS: [Step; 21] = [
             clients::install_java()?;
             clients::run_scripts("java_", |line| tests.read(line))
         }),
+    },
+    Step {
+        name: "ensemble",
+        holds: "scripts with faults end in a real ensemble of ZooKeeper as they do in the simulator",
+        tier: Tier::Slow,
+        check: Check::Call(ensemble),
     },
     Step {
         name: "go",
@@ -429,6 +435,21 @@ const ALL_SEEDS: &str = "QUORUMSCOPE_ALL_SEEDS";
 
 /// The module of the tests that need a real etcd.
 const REAL_ETCD: &str = "etcd_real";
+
+/// Part of the name of the test that needs a real ZooKeeper.
+const REAL_ENSEMBLE: &str = "a_real_ensemble";
+
+fn ensemble(tests: &mut Tests) -> Result<()> {
+    ensure!(
+        cfg!(target_os = "linux"),
+        "this step needs the network namespaces of Linux"
+    );
+    clients::install_ensemble()?;
+    let mut cargo = command("cargo", &["test", "--locked", "--test=ensemble"]);
+    cargo.args(EVERYTHING);
+    cargo.args(["--", "--ignored", REAL_ENSEMBLE, "--nocapture"]);
+    run_and_read(&mut cargo, |line| tests.read(line))
+}
 
 /// Part of the name of the test that needs Go.
 const GO_TRACER: &str = "go_tracer";

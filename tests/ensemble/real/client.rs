@@ -72,13 +72,15 @@ impl Client {
     pub(super) fn act(&mut self, action: &ClientAction) {
         let session = self.session.as_mut().unwrap();
         match action {
-            _ if session.state == ClientState::Closed => {}
+            // The command language refuses a request after the end of a session.
+            _ if matches!(session.state, ClientState::Closed | ClientState::Expired) => {}
             ClientAction::Kill => {
                 session.state = ClientState::Closed;
                 (self.process, self.is_ready) = (None, false);
             }
             ClientAction::Close => self.tell(vec!["close".into()]),
             ClientAction::Connect { server } => {
+                session.disconnect(&mut self.log);
                 self.tell(vec!["connect".into(), id_of(*server).number().to_string()])
             }
             ClientAction::Request(operation) => self.ask(operation.into(), None),
@@ -140,12 +142,7 @@ impl Client {
                     self.tell(order);
                 }
             }
-            ["state", "Disconnected", _] if session.state == ClientState::Connected => {
-                session.state = ClientState::Disconnected;
-                session.recipes.disconnect();
-                self.log.disconnected();
-            }
-            ["state", "Disconnected", _] => {}
+            ["state", "Disconnected", _] => session.disconnect(&mut self.log),
             ["state", "Expired", _] => {
                 session.state = ClientState::Expired;
                 session.recipes.receive(ToClient::Expired);
@@ -168,7 +165,7 @@ impl Client {
                 let reply = reply(&request, answer);
                 self.log.answered(&request, &reply);
                 match (ticket, &reply) {
-                    (_, Err(ErrorCode::ConnectionLoss)) => session.recipes.disconnect(),
+                    (_, Err(ErrorCode::ConnectionLoss)) => session.disconnect(&mut self.log),
                     (Some(ticket), _) => session.recipes.answer(ticket, reply.clone()),
                     (None, _) => {}
                 }
@@ -181,6 +178,14 @@ impl Client {
 }
 
 impl Session {
+    fn disconnect(&mut self, log: &mut ClientLog) {
+        if self.state == ClientState::Connected {
+            self.state = ClientState::Disconnected;
+            self.recipes.disconnect();
+            log.disconnected();
+        }
+    }
+
     pub(super) fn is_at(&self, server: Option<ServerId>) -> bool {
         self.state == ClientState::Connected && self.server == server
     }

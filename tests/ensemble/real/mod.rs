@@ -341,13 +341,14 @@ impl Ensemble {
             > leader.voters.len()
     }
 
+    /// A new leader's zxid jumps to the start of its epoch, so the trees are compared, too.
     fn is_caught_up(&self) -> bool {
         let members = self
             .state(ServerRef::Leader)
             .map_or_else(|| self.servers(), |leader| leader.members.clone());
         let states = members.into_iter().filter_map(|id| self.state(id.into()));
         let places: Vec<_> = states
-            .map(|state| (state.epoch, state.count(Counter::Applied)))
+            .map(|state| (state.epoch, state.count(Counter::Applied), &state.tree))
             .collect();
         places.iter().all(|place| *place == places[0])
     }

@@ -66,7 +66,9 @@ fn may_read(step: &str, file: &str) -> bool {
         // browser tests. The only native crate that draws with the style sheets is not among them.
         "native" | "searches/seeds" | "searches/rest" => !is_style,
         // These drive the core or the tool. They read no page, but the tool embeds some of the page's scripts.
-        "kazoo" | "java" | "etcd" | "go" => !is_style && !file.starts_with("tests/browser/"),
+        "kazoo" | "java" | "etcd" | "ensemble" | "go" => {
+            !is_style && !file.starts_with("tests/browser/")
+        }
         _ if step.starts_with("searches/") => {
             let is_of_page = ["web/", "tests/browser/", "docs/"].map(|part| file.starts_with(part));
             // Cargo reads the manifests of all members.
@@ -170,6 +172,7 @@ mod tests {
             "cli/",
             "trace/",
             "tests/native/",
+            "tests/ensemble/",
             "tests/exhaustive/",
         ];
         let mut files: Vec<_> = sources(root()).unwrap_or_default().into_keys().collect();

@@ -1,6 +1,6 @@
 //! The long searches. Each is a step, so an interrupted run loses only the search that was under way.
 
-use super::{ALL_SEEDS, GO_TRACER, REAL_ETCD, Tests};
+use super::{ALL_SEEDS, GO_TRACER, REAL_ENSEMBLE, REAL_ETCD, Tests};
 use anyhow::{Result, ensure};
 use std::process::Command;
 use xtask::shell::{command, run_and_read};
@@ -56,7 +56,7 @@ impl Search {
             cargo.arg(filter);
         } else {
             let named = SEARCHES.iter().filter_map(|search| search.filter);
-            for filter in named.chain([REAL_ETCD, GO_TRACER]) {
+            for filter in named.chain([REAL_ETCD, REAL_ENSEMBLE, GO_TRACER]) {
                 cargo.args(["--skip", filter]);
             }
         }
