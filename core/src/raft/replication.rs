@@ -10,6 +10,7 @@ pub(super) mod follower;
 pub(super) mod pacer;
 pub(super) mod progress;
 mod round_trip;
+mod stall;
 
 use std::sync::Arc;
 

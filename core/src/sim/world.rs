@@ -58,8 +58,10 @@ pub(crate) struct Past {
     pub(super) conflicts: Arc<std::collections::VecDeque<super::zookeeper::conflicts::Conflict>>,
     /// Whether an operator has written a configuration file, which can split the cluster in two.
     pub(crate) has_files: bool,
-    /// Under Zab: the latest packet that was lost while it waited for its link.
+    /// The latest packet that was lost while it waited for its link.
     pub(crate) abandoned: Option<(MessageId, Abandonment)>,
+    /// Whether the machine of a crashed server has reset a client's connection, because its first close was lost.
+    pub(crate) has_reset_after_crash: bool,
     /// Under Raft: what each follower has missed while it was down or cut off.
     pub(super) missed: SortedMap<ServerId, super::catch_up::Missed>,
     /// Under Raft: the latest writes that servers have deleted, each with the server and its index there.
@@ -231,8 +233,7 @@ impl World {
         // A frame can be overdue, because it was held or waited behind another frame. It arrives or dies now.
         let at = at.max(self.now);
         match due {
-            Due::Message { slot, plan }
-                if cfg!(feature = "zab") && self.stall(at, slot as usize, plan).is_some() => {}
+            Due::Message { slot, plan } if self.stall(at, slot as usize, plan).is_some() => {}
             Due::Message { slot, plan } => match self.network.take_due(at, slot, plan) {
                 Some(Fate::Arrives(message)) => {
                     self.begin(at, message.cause);
@@ -353,7 +354,7 @@ impl World {
         if !self.nodes[to.position()].is_up() {
             return self.die(&message, Death::DeadServer);
         }
-        self.settle_report(&message, true);
+        self.settle_report(&message, None);
         if let Body::Peer(message) = message.body {
             self.input(to, Input::Peer { from, message });
         }
@@ -364,9 +365,7 @@ impl World {
         let place = message.place(self.now);
         self.past.abandoned = message.abandonment().map(|cause| (message.id, cause));
         self.note_death(message.tag(), place, why, || message.body.cargo());
-        if matches!(why, Death::Cut | Death::Lost) {
-            self.settle_report(message, false);
-        }
+        self.settle_report(message, Some(why));
         // The receiver had closed the connection, so nothing breaks: what it sent before still arrives.
         if why != Death::ConnectionClosed {
             self.break_connection_of(message);
@@ -447,6 +446,9 @@ impl World {
         if self.network.has_bandwidth {
             process.enable_pacing();
         }
+        if (node.disk).has_failed_for(self.settings.raft.stall_limit(), self.now) {
+            process.note_failed_write();
+        }
         if let Some(probe) = &mut self.probe {
             probe.before_step(id, process, &input);
         }
@@ -485,6 +487,7 @@ impl World {
         for output in outputs.drain(..) {
             match output {
                 Output::Send { to, message } => {
+                    self.expect_delivery(id, to, &message);
                     let parcel = Parcel {
                         from,
                         to: to.into(),

@@ -12,7 +12,7 @@ use quorumscope_core::spec::Ability;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::leader_of;
 
-use super::handshakes::Handshakes;
+use super::handshakes;
 use super::incidents::{Incidents, any_server};
 use super::learners;
 use super::membership;
@@ -20,6 +20,7 @@ use super::operators;
 use super::promises;
 use super::returner;
 use super::stragglers::Stragglers;
+use super::triggers::Triggers;
 use super::usurper;
 use crate::fuzz::clients::operations::Operations;
 use crate::fuzz::clients::recipes::Followers;
@@ -62,8 +63,10 @@ pub(crate) struct Adversary {
     at_learners: u64,
     faults: Vec<(u64, Fault)>,
     operations: Operations,
-    handshakes: Handshakes,
+    /// How often, of a hundred, it strikes a client at a step of its handshake.
+    at_handshakes: u64,
     stragglers: Stragglers,
+    triggers: Triggers,
     clocks: Clocks,
     followers: Followers,
     incidents: Incidents,
@@ -150,8 +153,9 @@ impl Adversary {
         Self {
             faults: FAULTS.to_vec(),
             operations: Operations::all(),
-            handshakes: Handshakes::default(),
+            at_handshakes: 0,
             stragglers: Stragglers::default(),
+            triggers: Triggers::default(),
             clocks,
             followers,
             incidents,
@@ -188,9 +192,12 @@ impl Adversary {
     pub(crate) fn specialise(&mut self, subset: &mut Subset) {
         self.faults = subset.of(&[&FAULTS[..], &HEAVY_FAULTS].concat());
         self.operations = Operations::some(subset);
-        self.handshakes = Handshakes::new(subset.one(&[0, 0, 15, 40]));
+        self.at_handshakes = subset.one(&[0, 0, 15, 40]);
         self.stragglers = Stragglers::new(subset.one(&[0, 0, 5, 20]));
         self.fault_length *= subset.one(&[1, 1, 8]);
+        // Requests hide what goes wrong with a client that only pings, and with an epoch that has no transaction.
+        self.deed_gap *= subset.one(&[1, 1, 1, 10]);
+        self.triggers = Triggers::new(subset.one(&[0, 0, 5, 20]));
     }
 
     /// Does its worst for so long, or until an invariant is violated.
@@ -210,7 +217,7 @@ impl Adversary {
             let next = planned.min(next_fault).min(next_deed);
             if trial.event(next.min(self.incidents.due()).min(end)) {
                 self.react(&trial.world, dice);
-                for (at, command) in self.handshakes.strike(&trial.world, dice) {
+                for (at, command) in handshakes::strike(&trial.world, self.at_handshakes, dice) {
                     self.plan(at, command);
                 }
                 continue;
@@ -268,7 +275,12 @@ impl Adversary {
             self.glimpses.resize(servers, Glimpse::default());
         }
         let before = std::mem::replace(&mut self.glimpses[id.position()], glimpse);
-        for (at, command) in self.stragglers.strike(world, id, dice) {
+        let mut plan = self.stragglers.strike(world, id, dice);
+        plan.extend(self.triggers.strike(world, dice));
+        if self.clocks.leases && glimpse.leads && !before.leads {
+            plan.extend(usurper::test_predecessors(world, id, dice));
+        }
+        for (at, command) in plan {
             self.plan(at, command);
         }
         if world.now() < self.peace_until {

@@ -81,7 +81,9 @@ impl<P: Payload> Replica<P> {
     /// The election deadline, if this server will campaign then.
     pub(in crate::raft) fn next_campaign(&self) -> Option<Time> {
         self.election_deadline.filter(|deadline| {
-            self.may_stand() && !(self.settings.lease_reads && self.is_loyal(*deadline))
+            self.may_stand()
+                && !(self.settings.lease_reads && self.is_loyal(*deadline))
+                && !self.awaits_own_vote(*deadline)
         })
     }
 
@@ -104,10 +106,11 @@ impl<P: Payload> Replica<P> {
         if !self.settings.check_quorum {
             return false;
         }
+        let mut heard = self.majority_answered_at(turn.now);
         // A new voter has not answered yet, so the last round that the former voters confirmed counts, too.
-        let heard = self
-            .majority_answered_at(turn.now)
-            .max(rounds.confirmed_at());
+        if !self.has_withdrawn() {
+            heard = heard.max(rounds.confirmed_at());
+        }
         let silence = turn.now.since(heard);
         if silence < least || self.decides_alone() {
             return false;
@@ -137,7 +140,7 @@ impl<P: Payload> Replica<P> {
     fn majority_answered_at(&self, now: Time) -> Time {
         let answered_at = |voter| {
             if voter == self.id {
-                return Some(now);
+                return Some(now).filter(|_| !self.has_withdrawn());
             }
             self.progress(voter)?.answered_at.0
         };

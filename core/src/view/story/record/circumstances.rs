@@ -96,7 +96,7 @@ impl Circumstance {
     /// The circumstances that a world still shows shortly after a record.
     pub(crate) fn in_world(world: &World, record: &Record) -> Option<Self> {
         if let Fact::World(WorldFact::MessageDied { message, .. }) = record.fact {
-            let (abandoned, cause) = world.past.abandoned.filter(|_| cfg!(feature = "zab"))?;
+            let (abandoned, cause) = world.past.abandoned?;
             return (abandoned == message).then_some(Self::Abandoned(cause));
         }
         match (&record.fact, record.who?) {
@@ -298,7 +298,7 @@ fn closes(record: &Record, client: ClientId, server: ServerId) -> bool {
     match record.fact {
         Fact::Server(
             ServerFact::ClosedConnection { connection, .. }
-            | ServerFact::DiskStalled { connection }
+            | ServerFact::Stalled { connection }
             | ServerFact::LeaderUnreachable { connection, .. }
             | ServerFact::SkippedWrite { connection, .. },
         ) => {
