@@ -88,7 +88,10 @@ impl Intended {
     /// The protocols under which a difference is listed, although some seed has the real outcome.
     pub(crate) fn needless(&self, case: &Case, real: &Outcome) -> Vec<String> {
         let scripts = [&case.zab].into_iter().chain(&case.raft);
-        let listed = scripts.filter(|script| !self.of(case, script.header.protocol).is_empty());
+        let listed = scripts.filter(|script| {
+            let parts = self.of(case, script.header.protocol);
+            !parts.is_empty() && !parts.contains("by chance")
+        });
         let agreeing = listed.filter(|script| closest(script, real, &BTreeSet::new()).is_none());
         agreeing
             .map(|script| format!("{} under {}", case.name, script.header.protocol))

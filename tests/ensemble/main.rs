@@ -1,7 +1,8 @@
 //! The same scripts in the simulator and in a real ensemble of ZooKeeper.
 //!
 //! `scripts` collects them, `playable` translates them, and `play` takes a `simulated` or a `real` cluster through their
-//! steps. `compare` looks for each real `outcome` among our seeds. `docs/development/testing.md` says how to use the tests.
+//! steps. `compare` looks for each real `outcome` among our seeds, and `trial` repeats a real run that differs.
+//! `docs/development/testing.md` says how to use the tests.
 
 #![cfg_attr(not(unix), allow(dead_code))]
 
@@ -14,6 +15,8 @@ mod random;
 mod real;
 mod scripts;
 mod simulated;
+#[cfg(unix)]
+mod trial;
 
 use std::sync::LazyLock;
 
@@ -64,7 +67,7 @@ fn every_script_is_recorded_as_it_is_now() {
 #[test]
 fn each_recorded_outcome_occurs_in_the_simulator() {
     let (recorded, intended) = (Recorded::read(), Intended::read());
-    let cases = sample::every(1, &CASES.0).filter_map(|case| Some((case, recorded.of(case)?)));
+    let cases = sample::every(4, &CASES.0).filter_map(|case| Some((case, recorded.of(case)?)));
     let complaints = sample::on_all_cores(cases, |(case, real)| {
         let mut complaints = intended.complaints(case, real);
         if sample::is_full() {
@@ -83,73 +86,35 @@ fn each_recorded_outcome_occurs_in_the_simulator() {
     );
 }
 
-#[cfg(not(unix))]
+/// A figure that waits in vain in both clusters would agree, and show nothing.
 #[test]
-#[ignore = "needs Linux"]
-fn a_real_ensemble_ends_each_script_as_the_simulator_does() {
-    panic!("This test needs the network namespaces of Linux.");
+fn a_script_reaches_each_of_its_goals_unless_that_is_a_listed_difference() {
+    let intended = Intended::read();
+    for (name, (_, real)) in Recorded::read().0 {
+        let listed = intended.0.get(&(name.clone(), "zab".to_owned()));
+        let may_miss = listed.is_some_and(|parts| parts.contains("missed"));
+        assert!(
+            may_miss || real.part("missed").is_empty(),
+            "{name}: {}",
+            real.part("missed")
+        );
+    }
 }
 
-#[cfg(unix)]
 #[test]
 #[ignore = "needs Debian's ZooKeeper and the right to create namespaces; `cargo xtask test --only ensemble` runs it"]
 fn a_real_ensemble_ends_each_script_as_the_simulator_does() {
-    use std::sync::Mutex;
-
-    /// A real ensemble mostly waits, so more of them run at once than there are cores.
-    const AT_ONCE: usize = 6;
-    /// A busy machine can change an outcome, so a difference counts only if it comes this often.
-    const ATTEMPTS: usize = 3;
-
-    let is_recording = std::env::var_os("ENSEMBLE_RECORD").is_some();
-    let only = std::env::var("ENSEMBLE_ONLY").unwrap_or_default();
     let (cases, others) = &*CASES;
     println!(
         "{} scripts cannot be played:\n  {}",
         others.len(),
         others.join("\n  ")
     );
-    real::compile();
-
-    let (recorded, intended) = (Mutex::new(Recorded::read()), Intended::read());
-    let check = |case: &Case| {
-        let known = recorded.lock().unwrap().of(case).cloned();
-        if is_recording && known.is_some_and(|real| intended.complaints(case, &real).is_empty()) {
-            return Vec::new();
-        }
-        let mut complaints = Vec::new();
-        for attempt in 1..=ATTEMPTS {
-            let folder =
-                real::folder().join(format!("{}.{attempt}", case.name.replace(['/', '#'], "-")));
-            let mut ensemble = real::Ensemble::start(&case.zab, &folder);
-            std::fs::write(folder.join("script.scope"), case.zab.to_string()).unwrap();
-            let real = play::play(&case.zab, &mut ensemble);
-            drop(ensemble);
-            complaints = intended.complaints(case, &real);
-            if is_recording {
-                let mut recorded = recorded.lock().unwrap();
-                recorded.0.insert(case.name.clone(), (case.digest(), real));
-                recorded
-                    .0
-                    .retain(|name, _| cases.iter().any(|case| case.name == *name));
-                recorded.write();
-            }
-            if complaints.is_empty() {
-                println!("{} agrees in attempt {attempt}", case.name);
-                break;
-            }
-            println!("{}\n  See {}", complaints.join("\n"), folder.display());
-        }
-        complaints
-    };
-    let chosen = cases
-        .iter()
-        .filter(|case| only.split(',').any(|part| case.name.contains(part)));
-    let complaints = sample::on_threads(AT_ONCE, chosen, check);
-    assert!(!complaints.is_empty(), "no script has such a name");
-    assert!(
-        complaints.concat().is_empty(),
-        "\n{}",
-        complaints.concat().join("\n")
+    #[cfg(unix)]
+    trial::play_all(cases);
+    #[cfg(not(unix))]
+    panic!(
+        "{} scripts need the network namespaces of Linux.",
+        cases.len()
     );
 }

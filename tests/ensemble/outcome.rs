@@ -5,7 +5,8 @@ use std::fmt::{self, Display};
 
 use quorumscope_core::zookeeper::{Data, ErrorCode, Reply, Request, Response, WatchEvent, path};
 
-/// The entries of each part that has any: `servers`, `znodes`, `client A`, and the `unmet` conditions.
+/// The entries of each part that has any: `servers`, `znodes`, `client A`, the conditions of `until` that were
+/// `missed`, and those of `expect` that were `false`.
 #[derive(Clone, PartialEq, Eq, Default)]
 pub(crate) struct Outcome(BTreeMap<String, Vec<String>>);
 
@@ -20,6 +21,7 @@ pub(crate) struct Znode {
 }
 
 const CONNECTED: &str = "connected";
+const READ_ONLY: &str = "read-only";
 const DISCONNECTED: &str = "disconnected";
 
 impl Outcome {
@@ -127,7 +129,7 @@ impl ClientLog {
     pub(crate) fn connected(&mut self, is_read_only: bool) {
         self.is_connected = true;
         self.entries
-            .push(if is_read_only { "read-only" } else { CONNECTED }.to_owned());
+            .push(if is_read_only { READ_ONLY } else { CONNECTED }.to_owned());
     }
 
     /// The number of reconnects is a matter of chance, so a later connection leaves no trace if nothing came over it.
@@ -138,7 +140,7 @@ impl ClientLog {
         let has_reconnected = self.entries.iter().any(|entry| entry == DISCONNECTED);
         if self
             .entries
-            .pop_if(|last| has_reconnected && last == CONNECTED)
+            .pop_if(|last| has_reconnected && (last == CONNECTED || last == READ_ONLY))
             .is_none()
         {
             self.entries.push(DISCONNECTED.to_owned());

@@ -36,7 +36,7 @@ pub(crate) fn commands(script: &Script) -> impl Iterator<Item = &Command> {
 pub(crate) fn play(script: &Script, cluster: &mut impl Cluster) -> Outcome {
     let mut outcome = Outcome::default();
     let mut pauses = 0;
-    let mut unmet = Vec::new();
+    let (mut missed, mut untrue) = (Vec::new(), Vec::new());
     for step in script.steps.iter().map(|step| &step.value) {
         let now = cluster.now();
         match step {
@@ -49,12 +49,12 @@ pub(crate) fn play(script: &Script, cluster: &mut impl Cluster) -> Outcome {
             Step::End { at, .. } => _ = wait(cluster, *at, &Fact::Constant(false).into()),
             Step::Until { condition, within } => {
                 if !wait(cluster, now + within.unwrap_or(UNTIL_LIMIT), condition) {
-                    unmet.push(step.to_string());
+                    missed.push(condition.to_string());
                 }
             }
             Step::Expect(condition) => {
                 if !wait(cluster, now, condition) {
-                    unmet.push(step.to_string());
+                    untrue.push(condition.to_string());
                 }
             }
             Step::Pause(_) => {
@@ -68,7 +68,8 @@ pub(crate) fn play(script: &Script, cluster: &mut impl Cluster) -> Outcome {
     for (id, log) in cluster.logs() {
         outcome.add(&format!("client {id}"), log.entries());
     }
-    outcome.add("unmet", &unmet);
+    outcome.add("missed", &missed);
+    outcome.add("false", &untrue);
     outcome
 }
 

@@ -177,7 +177,7 @@ fn translate(source: &Source, header: &Header, written: Vec<Step>) -> Result<Cas
                 );
             }
             Step::Expect(condition) => {
-                steps.extend(observable(&condition, header.protocol, &mut None).map(Step::Expect))
+                steps.extend(observable(&condition, header.protocol, &mut None).map(Step::Expect));
             }
             Step::Pause(None) if !source.is_lesson => steps.push(step),
             Step::ExpectRefused(_) => {}
@@ -193,45 +193,36 @@ fn translate(source: &Source, header: &Header, written: Vec<Step>) -> Result<Cas
         };
         steps.push(Step::Wait(Duration::from_millis(settles)));
     }
-    let under = |protocol, steps| {
-        let settings = header
-            .settings
-            .iter()
-            .filter(|setting| setting.applies_to(protocol))
-            .copied()
-            .collect();
-        Script::new(
-            Header {
-                protocol,
-                servers: header.servers,
-                settings,
-                ..Header::default()
-            },
-            steps,
-        )
-    };
-    let zab = under(Protocol::Zab, steps.clone());
-    let raft = (header.protocol == Protocol::Raft || suits_raft(&zab)).then(|| {
-        let command = Command::TimeOut {
-            server: ServerId::new(header.servers).into(),
-        };
-        steps.insert(0, Step::Command { at: None, command });
-        let mut raft = under(Protocol::Raft, steps);
-        if header.protocol == Protocol::Zab {
-            // Zab's leader steps down without a quorum, and a server that returns does not depose it.
-            let settings = script::parse("set check-quorum on\nset pre-vote on")
-                .unwrap()
-                .header
-                .settings;
-            raft.header.settings.extend(settings);
-        }
-        raft
-    });
-    Ok(Case {
-        name: source.name.clone(),
-        zab,
-        raft,
-    })
+    let name = source.name.clone();
+    let zab = Script::new(header_for(Protocol::Zab, header), steps.clone());
+    let has_twin = header.protocol == Protocol::Raft || suits_raft(&zab);
+    let raft = has_twin.then(|| under_raft(header, steps));
+    Ok(Case { name, zab, raft })
+}
+
+/// The servers of a header, and those of its settings that the protocol has.
+fn header_for(protocol: Protocol, written: &Header) -> Header {
+    let mut settings = written.settings.clone();
+    settings.retain(|setting| setting.applies_to(protocol));
+    Header {
+        protocol,
+        servers: written.servers,
+        settings,
+        ..Header::default()
+    }
+}
+
+fn under_raft(written: &Header, mut steps: Vec<Step>) -> Script {
+    let mut header = header_for(Protocol::Raft, written);
+    if written.protocol == Protocol::Zab {
+        // Zab's leader steps down without a quorum, and a server that returns does not depose it.
+        let like_zab = script::parse("set check-quorum on\nset pre-vote on").unwrap();
+        header.settings.extend(like_zab.header.settings);
+    }
+    let server = ServerId::new(header.servers).into();
+    let command = Command::TimeOut { server };
+    steps.insert(0, Step::Command { at: None, command });
+    Script::new(header, steps)
 }
 
 /// Whether an election, an expiry or the deletion of a container may follow the step.

@@ -3,9 +3,10 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use quorumscope_cli::document::passage::Passage;
 use quorumscope_cli::document::{Document, Figure, Format, chapter, settings};
 use quorumscope_core::figure;
-use quorumscope_core::script::parse_duration;
+use quorumscope_core::script::{parse_command, parse_duration};
 use quorumscope_tests::scripts::scenarios;
 
 use crate::random;
@@ -109,7 +110,10 @@ fn figures(page: &str, text: &str) -> Vec<Source> {
             });
         }
         for (number, acts) in (1..).zip(uses) {
-            let acts = start.iter().cloned().chain(acts).collect();
+            // A reader who only watches may come in before the script's end, when the start has passed.
+            let acts_itself = acts.iter().any(|line| parse_command(line).is_ok());
+            let start = start.iter().filter(|_| acts_itself);
+            let acts = start.cloned().chain(acts).collect();
             sources.push(Source {
                 name: format!("{name}/{number}"),
                 script: script.clone(),
@@ -139,7 +143,7 @@ fn uses(document: &Document, figure: usize) -> Vec<Vec<String>> {
     let mut uses = Vec::new();
     let mut has_task = false;
     for (question, own) in &document.questions {
-        let named = question.figure.as_ref().map(|name| name.text());
+        let named = question.figure.as_ref().map(Passage::text);
         if own.or_else(|| document.figure_for(question.at, named)) != Some(figure) {
             continue;
         }

@@ -38,7 +38,7 @@ impl Simulated {
             let log = self.logs.entry(id).or_default();
             match fact {
                 ClientFact::Connected { .. } => {
-                    log.connected(self.world.client(id).unwrap().process().is_read_only())
+                    log.connected(self.world.client(id).unwrap().process().is_read_only());
                 }
                 ClientFact::Disconnected { .. } | ClientFact::Moves { .. } => log.disconnected(),
                 ClientFact::Notified { event } => log.notified(&event),

@@ -446,7 +446,6 @@ fn ensemble(tests: &mut Tests) -> Result<()> {
     );
     clients::install_ensemble()?;
     let mut cargo = command("cargo", &["test", "--locked", "--test=ensemble"]);
-    cargo.args(EVERYTHING);
     cargo.args(["--", "--ignored", REAL_ENSEMBLE, "--nocapture"]);
     run_and_read(&mut cargo, |line| tests.read(line))
 }

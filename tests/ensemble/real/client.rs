@@ -81,12 +81,12 @@ impl Client {
             ClientAction::Close => self.tell(vec!["close".into()]),
             ClientAction::Connect { server } => {
                 session.disconnect(&mut self.log);
-                self.tell(vec!["connect".into(), id_of(*server).number().to_string()])
+                self.tell(vec!["connect".into(), id_of(*server).number().to_string()]);
             }
             ClientAction::Request(operation) => self.ask(operation.into(), None),
             ClientAction::Recipe(recipe) => session.recipes.step(Input::Recipe(Call::from(recipe))),
             ClientAction::Release { path } => {
-                session.recipes.step(Input::Release(path.as_str().into()))
+                session.recipes.step(Input::Release(path.as_str().into()));
             }
             _ => unreachable!("`playable` admits no other action"),
         }

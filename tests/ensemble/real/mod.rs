@@ -1,6 +1,7 @@
 //! An ensemble of Debian's ZooKeeper with its Java clients, each in a process and a network namespace of its own.
 
 mod client;
+mod commands;
 mod network;
 mod process;
 mod recipes;
@@ -15,8 +16,7 @@ use std::time::{Duration, Instant, SystemTime};
 
 use quorumscope_core::ids::{ClientId, Endpoint, ServerId};
 use quorumscope_core::script::{
-    ClientAction, ClientState, Command, Counter, Disk, EndpointRef, Fact, Script, ServerRef,
-    ServerState, Span,
+    ClientAction, Command, Counter, Fact, Script, ServerRef, ServerState,
 };
 use quorumscope_core::sim::Settings;
 use quorumscope_core::time::{self, Time};
@@ -26,7 +26,7 @@ use crate::outcome::{ClientLog, Tree};
 use crate::play::{Cluster, commands};
 use client::Client;
 use network::Network;
-use process::Lines;
+use process::{Lines, Process};
 pub(crate) use process::{compile, folder};
 use server::{Server, Stage, State};
 
@@ -34,7 +34,7 @@ use server::{Server, Stage, State};
 const STRETCH: u32 = 10;
 
 /// How long a process may take to start. This limit only stops a test that hangs.
-const START_LIMIT: Duration = Duration::from_secs(180);
+const START_LIMIT: Duration = Duration::from_mins(3);
 
 /// How often a condition is judged while no process reports anything. Packets on their way make no report.
 const POLL: Duration = Duration::from_millis(15);
@@ -51,10 +51,6 @@ fn id_of(server: ServerRef) -> ServerId {
     server.resolve(None).expect("the command is resolved")
 }
 
-fn end_of(endpoint: EndpointRef) -> Endpoint {
-    endpoint.resolve(None).expect("the command is resolved")
-}
-
 pub(crate) struct Ensemble {
     settings: Settings,
     commands: Vec<Command>,
@@ -66,6 +62,8 @@ pub(crate) struct Ensemble {
     count: u16,
     servers: BTreeMap<ServerId, Server>,
     clients: BTreeMap<ClientId, Client>,
+    /// The processes of crashed servers, which may still hold their ports.
+    killed: Vec<Process>,
     network: Network,
     lines: (Lines, Receiver<(u32, String)>),
 }
@@ -114,6 +112,7 @@ impl Ensemble {
             began: Instant::now(),
             servers: BTreeMap::new(),
             clients: BTreeMap::new(),
+            killed: Vec::new(),
             lines: mpsc::channel(),
         };
         for endpoint in endpoints {
@@ -141,7 +140,7 @@ impl Ensemble {
                 server.stage = Stage::Loading;
             }
             Endpoint::Client(id) => {
-                self.clients.entry(id).or_default().process = start(&["Client".to_owned()])
+                self.clients.entry(id).or_default().process = start(&["Client".to_owned()]);
             }
         }
     }
@@ -149,6 +148,7 @@ impl Ensemble {
     fn boot(&mut self, ids: &[ServerId]) {
         let have_reached =
             |stage| move |all: &Self| ids.iter().all(|id| all.servers[id].stage >= stage);
+        self.killed.clear();
         self.wait_for(have_reached(Stage::Ready));
         for id in ids {
             let file = server::configuration_file(&self.folder, *id);
@@ -181,9 +181,8 @@ impl Ensemble {
             return;
         };
         let fields: Vec<_> = line.split('\t').collect();
-        let is_sender = |process: &Option<process::Process>| {
-            process.as_ref().is_some_and(|own| own.id() == sender)
-        };
+        let is_sender =
+            |process: &Option<Process>| process.as_ref().is_some_and(|own| own.id() == sender);
         if let Some((&id, server)) = self
             .servers
             .iter_mut()
@@ -223,113 +222,6 @@ impl Ensemble {
             .as_ref()
     }
 
-    fn crash(&mut self, id: ServerId) {
-        let server = self.server(id);
-        *server = Server {
-            is_disk_full: server.is_disk_full,
-            ..Server::default()
-        };
-        // Java starts too slowly to wait for the restart.
-        let restarts = |command| matches!(command, &Command::Restart { .. } | &Command::RestartAll);
-        if self.commands.iter().any(restarts) {
-            self.launch(id.into());
-        }
-    }
-
-    fn restart(&mut self, mut ids: Vec<ServerId>) {
-        ids.retain(|id| self.servers[id].stage <= Stage::Ready);
-        self.boot(&ids);
-    }
-
-    fn set_paused(&mut self, endpoint: Endpoint, is_paused: bool) {
-        let process = match endpoint {
-            Endpoint::Server(id) if self.servers[&id].state.is_none() => return,
-            Endpoint::Server(id) => {
-                self.server(id).is_paused = is_paused;
-                &self.servers[&id].process
-            }
-            Endpoint::Client(id) => &self.clients[&id].process,
-        };
-        if let Some(process) = process {
-            process.set_paused(is_paused);
-        }
-    }
-
-    fn tell_client(&mut self, id: ClientId, action: &ClientAction) {
-        let (server, timeout, read_only) = match *action {
-            ClientAction::Open {
-                server,
-                timeout,
-                read_only,
-            } => (server, timeout, read_only),
-            _ => (None, None, false),
-        };
-        let opens = matches!(action, ClientAction::Open { .. });
-        let state = self.clients[&id]
-            .session
-            .as_ref()
-            .map(|session| session.state);
-        if state.is_none()
-            || opens && matches!(state, Some(ClientState::Expired | ClientState::Closed))
-        {
-            self.wait_for(|all| all.clients[&id].is_ready);
-            let any = ServerId::from_position(id.position() % usize::from(self.count));
-            let servers = (server.map_or(any, id_of), self.count);
-            let timeout = timeout.unwrap_or(self.settings.session_timeout);
-            self.clients
-                .get_mut(&id)
-                .unwrap()
-                .open(id, servers, timeout, read_only);
-        }
-        if !opens {
-            self.clients.get_mut(&id).unwrap().act(action);
-        }
-        if self.clients[&id].process.is_none() {
-            self.launch(id.into());
-        }
-    }
-
-    fn change_network(&mut self, command: &Command) {
-        let network = &mut self.network;
-        let between = |one: EndpointRef, other: EndpointRef, both: bool| {
-            let link = (end_of(one), end_of(other));
-            move |from, to| (from, to) == link || both && (to, from) == link
-        };
-        let around = |endpoint: Endpoint| move |from, to| from == endpoint || to == endpoint;
-        let bounds = |latency: Option<Span>| latency.map(|span| (span.least(), span.most()));
-        match *command {
-            Command::Cut { from, to, both } => network.set_cut(true, between(from, to, both)),
-            Command::Heal { from, to, both } => network.set_cut(false, between(from, to, both)),
-            Command::Isolate { endpoint } => network.set_cut(true, around(end_of(endpoint))),
-            Command::HealEndpoint { endpoint } => network.set_cut(false, around(end_of(endpoint))),
-            Command::HealAll => network.set_cut(false, |_, _| true),
-            Command::Partition { ref groups } => {
-                let side =
-                    |end: Endpoint| groups.iter().position(|group| group.contains(&end.into()));
-                network.set_cut(true, |from, to| {
-                    side(from)
-                        .zip(side(to))
-                        .is_some_and(|(one, other)| one != other)
-                });
-            }
-            Command::Link {
-                from,
-                to,
-                both,
-                quality,
-            } => {
-                network.set_latency(
-                    bounds(quality.latency),
-                    between(from.into(), to.into(), both),
-                );
-            }
-            Command::ClientLatency { client, latency } => {
-                network.set_latency(bounds(latency), around(client.into()))
-            }
-            _ => unreachable!("`playable` admits no other command"),
-        }
-    }
-
     fn has_majority(&self, leader: &State) -> bool {
         let voters = leader
             .voters
@@ -365,63 +257,7 @@ impl Cluster for Ensemble {
 
     fn execute(&mut self, command: &Command) {
         self.note(&command.to_string());
-        let leads = |server: ServerRef| {
-            self.is_so(&Fact::Server {
-                server,
-                state: ServerState::Leader,
-            })
-        };
-        match *command {
-            Command::Crash { server, .. } => self.crash(id_of(server)),
-            Command::Restart { server } => self.restart(vec![id_of(server)]),
-            Command::RestartAll => {
-                self.restart(self.servers());
-                for id in self.servers() {
-                    self.set_paused(id.into(), false);
-                }
-            }
-            Command::Pause { endpoint } => self.set_paused(end_of(endpoint), true),
-            Command::Resume { endpoint } => self.set_paused(end_of(endpoint), false),
-            Command::Add { server } => {
-                self.count += 1;
-                self.boot(&[server]);
-            }
-            Command::Disk { server, disk } => {
-                let server = self.server(id_of(server));
-                server.is_disk_full = disk == Disk::Full;
-                if server.state.is_some() {
-                    server.tell(&["full", &server.is_disk_full.to_string()]);
-                }
-            }
-            Command::Reconfigure {
-                ref voters,
-                ref learners,
-                via: Some(via),
-                ..
-            } if leads(via) => {
-                let members = voters.iter().chain(learners);
-                let members: Vec<_> = members
-                    .map(|id| server::member(id_of(*id), voters.contains(id)))
-                    .collect();
-                self.server(id_of(via))
-                    .tell(&["reconfigure", &members.join(",")]);
-            }
-            Command::NamedWrite {
-                server, assignment, ..
-            } if leads(server) => {
-                let path = format!("/{}", assignment.key());
-                let verb = if self.tree(id_of(server)).contains_key(&path) {
-                    "set"
-                } else {
-                    "create"
-                };
-                self.server(id_of(server))
-                    .tell(&[verb, &path, assignment.value()]);
-            }
-            Command::Reconfigure { .. } | Command::NamedWrite { .. } => {}
-            Command::Client { client, ref action } => self.tell_client(client, action),
-            _ => self.change_network(command),
-        }
+        self.carry_out(command);
     }
 
     fn is_so(&self, fact: &Fact) -> bool {

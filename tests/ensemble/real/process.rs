@@ -41,6 +41,11 @@ impl Process {
         let _ = self.0.stdin.as_ref().unwrap().write_all(line.as_bytes());
     }
 
+    /// Does not wait for the end, which would let the script's time pass.
+    pub(super) fn kill(&mut self) {
+        let _ = self.0.kill();
+    }
+
     pub(super) fn set_paused(&self, is_paused: bool) {
         let signal = if is_paused { "STOP" } else { "CONT" };
         let kill = format!("kill -s {signal} {}", self.id());
@@ -50,7 +55,7 @@ impl Process {
 
 impl Drop for Process {
     fn drop(&mut self) {
-        let _ = self.0.kill();
+        self.kill();
         let _ = self.0.wait();
     }
 }
