@@ -46,13 +46,16 @@ jobs:
       - uses: actions/checkout@v5
       - run: cargo xtask test --only controller --only doc --only etcd --only java --only go --only wasm --only windows --only hosts
 
-  # The outcomes depend on timing, so the real servers get a machine of their own.
+  # The outcomes depend on timing, so the real servers get a machine of their own. Debian 12 has ZooKeeper 3.8.0, and
+  # only a privileged container may create namespaces.
   ensemble:
     if: github.event.pull_request.head.repo.full_name != github.repository
     runs-on: ubuntu-24.04
+    container:
+      image: rust:bookworm
+      options: --privileged
     steps:
       - uses: actions/checkout@v5
-      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: cargo xtask test --only ensemble
 
   install:

@@ -110,6 +110,11 @@ fn a_real_ensemble_ends_each_script_as_the_simulator_does() {
         others.len(),
         others.join("\n  ")
     );
+    let twins = cases.iter().filter(|case| case.raft.is_some()).count();
+    println!(
+        "{} scripts can, and {twins} of them are compared under Raft, too.",
+        cases.len()
+    );
     #[cfg(unix)]
     trial::play_all(cases);
     #[cfg(not(unix))]

@@ -93,7 +93,7 @@ impl Namespace {
         assert!(
             line.is_some(),
             "This test needs the right to create user and network namespaces, and `unshare --user --map-root-user \
-             --net` has failed. On Ubuntu, set the sysctl `kernel.apparmor_restrict_unprivileged_userns` to 0."
+             --net` has failed. A container must be privileged for that."
         );
         Self(holder)
     }
