@@ -2,6 +2,8 @@
 
 use std::fs;
 
+use quorumscope_core::ids::ClientId;
+
 use crate::play::{assert_passes, play};
 use crate::sample;
 
@@ -104,4 +106,41 @@ fn a_producer_whose_queue_is_gone_does_not_claim_that_its_element_was_never_ther
          cut S2 -> A; client B recipe consume /q; wait 400ms; client B release /q; client B delete /q; wait 2s",
     );
     assert!(story.contains("ends with CONNECTIONLOSS"), "{story}");
+}
+
+#[test]
+fn a_watcher_that_was_away_is_told_of_a_change_like_one_that_stayed() {
+    let watches = [
+        "get /a",
+        "children /a",
+        "exists /a/new",
+        "exists /a/b",
+        "children /a/b",
+    ];
+    let changes = ["set /a x", "create /a/new", "delete /a/b", "set /a/b x"];
+    let mut told = 0;
+    for watch in watches {
+        for change in changes {
+            let script = format!(
+                "servers 1; until leader; client A create /a; client A create /a/b; until client A idle; \
+                 client B open timeout 2s; client B {watch} watch; client C {watch} watch; \
+                 until client B idle and client C idle; isolate B; until client B disconnected; \
+                 client A {change}; until client A idle; heal all; until client B connected; wait 100ms"
+            );
+            let (player, _) = play(&script);
+            assert_eq!(player.failures().len(), 0, "{script}");
+            let [away, stayed] = ['B', 'C'].map(|letter| {
+                let client = player
+                    .world()
+                    .client(ClientId::from_letter(letter).unwrap());
+                let notices = client.unwrap().process().notices();
+                notices
+                    .map(|notice| notice.event.clone())
+                    .collect::<Vec<_>>()
+            });
+            assert_eq!(away, stayed, "{watch}, {change}");
+            told += away.len();
+        }
+    }
+    assert_eq!(told, 7);
 }

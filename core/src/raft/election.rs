@@ -280,6 +280,8 @@ impl<P: Payload> Replica<P> {
     /// "A candidate wins an election if it receives votes from a majority of the servers in the
     /// full cluster for the same term" (Raft §5.2).
     pub(super) fn count_vote(&mut self, from: ServerId, granted: bool, turn: &mut Turn<'_, P>) {
+        // All attempts at a pre-vote are about one term, so a refusal may be a late answer to an earlier attempt.
+        let overrules = granted && self.role() == Role::PreCandidate;
         let (Standing::Candidate { ballots, .. } | Standing::PreCandidate { ballots }) =
             &mut self.standing
         else {
@@ -287,7 +289,8 @@ impl<P: Payload> Replica<P> {
         };
         let own = from == self.id;
         let open = |(voter, ballot): &&mut (ServerId, Ballot)| {
-            *voter == from && *ballot == Ballot::Unanswered
+            *voter == from
+                && (*ballot == Ballot::Unanswered || overrules && *ballot == Ballot::Refused)
         };
         let Some((_, ballot)) = ballots.iter_mut().find(open) else {
             self.notes.exception(!own, || Check::Unawaited);

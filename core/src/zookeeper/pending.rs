@@ -429,6 +429,13 @@ mod tests {
                     _ => None,
                 }
             );
+            // A znode that no later transaction changes must now be what the leader has counted on.
+            for (path, change) in &self.pending.nodes {
+                if change.zxid == header.zxid {
+                    let applied = self.rig.service.tree().get(path).map(Outline::from);
+                    assert_eq!(change.node, applied, "{path}");
+                }
+            }
             self.pending.applied(header.zxid);
         }
     }

@@ -14,7 +14,7 @@ use super::calm::{
 };
 use super::demands::demand;
 use crate::fuzz::dice::{Beside, Dice};
-use crate::fuzz::faults::incidents;
+use crate::fuzz::faults::incidents::{self, list};
 use crate::fuzz::trial::Trial;
 
 #[derive(Clone, Copy)]
@@ -24,6 +24,7 @@ enum Burden {
     SlowDisks,
     LeaderSleeps,
     Incident,
+    VotersDemoted,
 }
 
 /// A `multi` that cannot be done, and what an application is told of it.
@@ -56,7 +57,7 @@ pub(crate) fn endure(trial: &mut Trial, seed: u64) -> Result<(), Failed> {
         burdens.extend([Burden::ServerLost, Burden::LeaderSleeps]);
     }
     if trial.world.settings().protocol.has(Ability::Epochs) {
-        burdens.push(Burden::SlowDisks);
+        burdens.extend([Burden::SlowDisks, Burden::VotersDemoted]);
     }
     match dice.one(&burdens) {
         Burden::ClockSetBack => clock_set_back(trial, &mut dice),
@@ -64,6 +65,7 @@ pub(crate) fn endure(trial: &mut Trial, seed: u64) -> Result<(), Failed> {
         Burden::SlowDisks => slow_disks(trial, &mut dice),
         Burden::LeaderSleeps => leader_sleeps(trial),
         Burden::Incident => incident(trial, &mut dice),
+        Burden::VotersDemoted => voters_demoted(trial, &mut dice),
     }?;
     if trial.world.servers() > 2 {
         server_falls_silent(trial, &mut dice)?;
@@ -126,6 +128,27 @@ fn incident(trial: &mut Trial, dice: &mut Dice) -> Result<(), Failed> {
     end_faults(trial);
     trial.pass(Duration::from_secs(3));
     wait_until(trial, ALIVE, PATIENCE)
+}
+
+/// Some voters become observers while a client keeps writing, and the others go on serving. Under Raft, a demoted server
+/// may miss the news and disrupt them (dissertation §4.2.3).
+fn voters_demoted(trial: &mut Trial, dice: &mut Dice) -> Result<(), Failed> {
+    let servers = trial.world.nodes().iter().map(Node::id);
+    let (voters, observers): (Vec<_>, Vec<_>) = servers.partition(|_| dice.percent(40));
+    if voters.is_empty() || observers.is_empty() {
+        return Ok(());
+    }
+    trial.order(&format!(
+        "reconfigure {} learner {}",
+        list(&voters),
+        list(&observers)
+    ));
+    for _ in 0..20 {
+        trial.order("client Z create /during sequential");
+        trial.pass(dice.span(500, 5_000));
+    }
+    serve(trial, &["client Z open".to_owned()])?;
+    gather(trial)
 }
 
 /// A server whose time of day is set back still serves its clients after a restart.

@@ -11,7 +11,7 @@ fn released_scenarios_run_as_they_did() {
         "scenarios/zab-leader-behind.scope",
         "scenarios/zab-paper-figure-1.scope",
     ];
-    let changed = [corrected, super::WITH_CUT_CLIENTS].concat();
+    let changed = [&corrected[..], &super::WITH_CUT_CLIENTS].concat();
     V0_1_6.assert_changed_scenarios(110, &changed, "0.1.6");
 }
 

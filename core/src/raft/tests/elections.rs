@@ -57,6 +57,26 @@ fn gotcha_6_a_refused_pre_vote_brings_the_refusers_term_and_a_promise_the_reques
 }
 
 #[test]
+fn a_late_refusal_of_an_earlier_attempt_does_not_hide_a_promise() {
+    let mut bench = bench_of(empty(3), pre_vote);
+    bench.isolate(s(3));
+    bench.time_out(s(1));
+    let message = Message::PreVoteReply {
+        term: Term::ZERO,
+        granted: false,
+    };
+    bench.input(
+        s(1),
+        Input::Message {
+            from: s(2),
+            message,
+        },
+    );
+    bench.settle();
+    assert_eq!(bench.at(s(1)).role(), Role::Leader);
+}
+
+#[test]
 fn gotcha_6_the_longest_log_and_the_latest_term_do_not_refuse_each_other_for_ever() {
     let disks = vec![disk(2, &[1, 2, 2]), disk(9, &[1])];
     let mut bench = bench_of(disks, pre_vote);

@@ -3,6 +3,7 @@
 mod chaos;
 mod elections;
 mod membership;
+mod properties;
 mod scenarios;
 mod snapshots;
 pub(super) mod testing;

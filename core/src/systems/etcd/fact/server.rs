@@ -241,9 +241,8 @@ impl Explain for ServerFact {
             Self::LeaseRenewed { .. } | Self::LeaseExpired { .. } | Self::LeaseEnded { .. } => {
                 LEASES
             }
-            Self::EventsSent { .. } => WATCHES,
+            Self::EventsSent { .. } | Self::Stalled => WATCHES,
             Self::HoldsBack | Self::ShutDown => MEMBERS,
-            Self::Stalled => WATCHES,
         })
     }
 
