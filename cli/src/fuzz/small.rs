@@ -145,14 +145,14 @@ mod tests {
     /// Seeds that show each of etcd's rules, and some of Raft's under etcd.
     const ETCD_SEEDS: [(&str, u64); 18] = [
         ("reads_ask_majority", 7),
-        ("apply_reads_everywhere", 2),
+        ("apply_reads_everywhere", 1),
         ("never_retry_writes", 0),
         ("new_leader_extends_leases", 0),
         ("only_leader_expires_leases", 0),
         ("renewals_ask_majority", 27),
         ("resume_from_next_revision", 0),
-        ("cancel_compacted_watches", 0),
-        ("compaction_keeps_tombstones", 0),
+        ("cancel_compacted_watches", 5),
+        ("compaction_keeps_tombstones", 11),
         ("watches_keep_their_place", 16),
         ("waiter_checks_own_key", 0),
         ("fence_checks_revision", 0),
@@ -160,8 +160,8 @@ mod tests {
         ("sync_before_reply", 6),
         ("commit_bound_by_new_entries", 10),
         ("joint_majorities", 10),
-        ("one_change_at_a_time", 0),
-        ("read_fresh_acks", 14),
+        ("one_change_at_a_time", 3),
+        ("read_fresh_acks", 10),
     ];
 
     #[test]
