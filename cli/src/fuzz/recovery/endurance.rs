@@ -148,6 +148,8 @@ fn voters_demoted(trial: &mut Trial, dice: &mut Dice) -> Result<(), Failed> {
         trial.pass(dice.span(500, 5_000));
     }
     serve(trial, &["client Z open".to_owned()])?;
+    // Promoting a server that is just becoming an observer stalls ZooKeeper, too (`observer-swap-stops-commits.scope`).
+    trial.pass(Duration::from_secs(1));
     gather(trial)
 }
 
