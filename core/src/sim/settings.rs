@@ -116,7 +116,7 @@ pub enum SettingsError {
     /// Under Raft: every election would be over before it is decided.
     #[error(
         "a vote takes {answer} or more to come back, and the longest election timeout is {limit}: \
-         nobody could be elected. Use a longer `election-timeout`"
+         an election succeeds only by luck, if at all. Use a longer `election-timeout`"
     )]
     VotesTooLate {
         /// Written down by the candidate, sent, written down by the voter, and sent back.
@@ -177,12 +177,7 @@ impl Settings {
             _ if self.protocol.has(Ability::Campaigns) => {
                 let replica = self.raft_settings();
                 replica.validate()?;
-                let own = if self.protocol.runs_raft() {
-                    replica.time_lost_to_own_vote(self.storage)
-                } else {
-                    self.storage
-                };
-                let answer = own + self.link.latency.0 * 2 + self.storage;
+                let answer = (self.link.latency.0 + self.storage) * 2;
                 let limit = replica.election_timeout.1;
                 if self.servers > 1 && answer >= limit {
                     return Err(SettingsError::VotesTooLate { answer, limit });

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use super::testing::{Bench, Letter, entry, s};
 use crate::raft::*;
 
-/// One message of each kind that a server of `term` can send about its own term.
+/// One message of each kind that a server of `term` can send about its own term. `ReadIndex` is left out, because any later
+/// leader may answer it.
 fn messages_of(term: Term) -> Vec<Message<u64>> {
     let far = Index::new(9);
     let snapshot = Snapshot {
@@ -41,7 +42,6 @@ fn messages_of(term: Term) -> Vec<Message<u64>> {
             outcome: AppendOutcome::Accepted { match_index: far },
         },
         Message::TimeoutNow { term },
-        Message::ReadIndex { term, number: 1 },
         Message::ReadIndexReply {
             term,
             number: 1,

@@ -73,8 +73,6 @@ pub(super) struct Connection {
     unproved: Unhashed<VecDeque<Identities>>,
     /// Whether some request in `waiting` [holds](Waiting::holds) the writes behind it.
     is_held: Unhashed<bool>,
-    /// How often the session had moved when it came here. A `close` that has waited at a cut must not count later moves.
-    moves: Unhashed<u32>,
 }
 
 /// Whether a connection is served by the ensemble or by a server that stands alone.
@@ -137,7 +135,6 @@ impl Connection {
             touched: true,
             unproved: Unhashed::default(),
             is_held: Unhashed(false),
-            moves: Unhashed(0),
         }
     }
 
@@ -155,8 +152,7 @@ impl Connection {
     }
 
     /// The handshake is done.
-    pub(super) fn serve(&mut self, session: SessionId, access: Access, moves: u32) {
-        self.moves.0 = moves;
+    pub(super) fn serve(&mut self, session: SessionId, access: Access) {
         self.session = Some(session);
         self.access = access;
     }
@@ -303,10 +299,10 @@ impl Server {
         xid: Xid,
         out: &mut Vec<Output>,
     ) {
+        let update = Update::CloseSession(Ending::Asked(self.moves_of(session)));
         let Some(connection) = self.connections.get_mut(&id) else {
             return;
         };
-        let update = Update::CloseSession(Ending::Asked(connection.moves.0));
         match connection.access {
             Access::Full if connection.is_held.0 => {
                 connection.waiting.push_back(Waiting::Held(xid, update));

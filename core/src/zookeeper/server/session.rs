@@ -195,11 +195,10 @@ impl Server {
         access: Access,
         out: &mut Vec<Output>,
     ) {
-        let moves = self.moves_of(session.session);
         let Some(connection) = self.connections.get_mut(&id) else {
             return;
         };
-        connection.serve(session.session, access, moves);
+        connection.serve(session.session, access);
         self.serving.enter(session.session, id);
         let frame = ToClient::Connected {
             session,
