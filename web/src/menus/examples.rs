@@ -219,6 +219,11 @@ impl Example {
 
 impl Act {
     fn applies(&self, player: &Player, view: &View) -> bool {
+        // An act that heals a client's links may first wait for that client.
+        let heals = |end| {
+            let mut healing = self.lines.iter().filter(|line| line.starts_with("heal "));
+            healing.any(|line| spoken_of(line, view).endpoints.contains(&end))
+        };
         let can_run = |line: &&str| {
             spoken_of(line, view)
                 .endpoints
@@ -232,7 +237,7 @@ impl Act {
                     Endpoint::Client(id) => {
                         offers::client(view, id)
                             .is_some_and(|client| offers::runs(client) && !client.paused)
-                            && offers::cut_off(view, end) == line.starts_with("heal ")
+                            && offers::cut_off(view, end) == heals(end)
                     }
                     Endpoint::Server(_) => true,
                 })
