@@ -4,7 +4,7 @@ use quorumscope_core::ids::{ServerId, Zxid};
 use quorumscope_core::raft;
 use quorumscope_core::random::Bits;
 use quorumscope_core::server::{ServerRole, Timer, ZabTxn};
-use quorumscope_core::sim::World;
+use quorumscope_core::sim::{BodyKind, World};
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::claim::{
     Bottleneck, CatchUp, Cause, Chance, Claim, Count, Group, Leader, Position, Postponed, Power,
@@ -142,10 +142,11 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                         .node(voter)?
                         .rings_at(Timer::Raft(raft::Timer::Election))
                 };
+                let request = BodyKind::Raft(raft::MessageKind::RequestVote);
                 let is_asked = |later: &World| {
-                    later
-                        .arrived()
-                        .is_some_and(|tag| (tag.from, tag.to) == (id.into(), voter.into()))
+                    later.arrived().is_some_and(|tag| {
+                        (tag.from, tag.to, tag.kind) == (id.into(), voter.into(), request)
+                    })
                 };
                 // The first request that the voter gets restarts its timer, unless a later term has begun.
                 let mut copy = world.clone();
