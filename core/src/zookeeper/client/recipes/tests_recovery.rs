@@ -9,7 +9,7 @@ use crate::ids::ServerId;
 use crate::script::{execute, parse_command};
 use crate::server::Protocol;
 use crate::sim::{Settings, World};
-use crate::zookeeper::Znode;
+use crate::zookeeper::{EventKind, Znode};
 
 /// How far a request gets before A moves from S1 to S2.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -104,6 +104,9 @@ impl Cluster {
         let mut idle = 0;
         for _ in 0..1_000 {
             self.wait(5);
+            for (_, node) in self.world.clients() {
+                node.process().recipes().for_each(assert_ignores_strangers);
+            }
             let mut clients = self.world.clients().map(|(_, node)| node.process());
             let is_idle = clients.all(|it| it.waiting() == 0 && it.state() == State::Connected);
             idle = if is_idle { idle + 1 } else { 0 };
@@ -127,6 +130,21 @@ impl Cluster {
     fn parent(&self) -> &Znode {
         let server = self.world.server(ServerId::new(3)).unwrap();
         server.service().tree().get("/p").unwrap()
+    }
+}
+
+/// A client hands every event to all of its recipes. An event about another znode must move none of them, at any stage.
+fn assert_ignores_strangers(recipe: &Running) {
+    for kind in [
+        EventKind::NodeCreated,
+        EventKind::NodeDeleted,
+        EventKind::NodeDataChanged,
+        EventKind::NodeChildrenChanged,
+    ] {
+        let path = format!("{}-other", recipe.call().path).into();
+        let mut told = recipe.clone();
+        assert_eq!(told.told(&WatchEvent { kind, path }), None, "{recipe:?}");
+        assert_eq!(told, *recipe, "{kind:?}");
     }
 }
 

@@ -4,7 +4,7 @@
 
 use super::{Automaton, Move, Role, ask, unexpected};
 use crate::digest::HashedIfSet;
-use crate::zookeeper::{CreateMode, Data, ErrorCode, EventKind, Reply, Response, WatchEvent};
+use crate::zookeeper::{CreateMode, Data, ErrorCode, Reply, Response, WatchEvent, path};
 
 const COMMIT: &str = "commit";
 const ABORT: &str = "abort";
@@ -129,7 +129,8 @@ impl Automaton for Coordinator {
     }
 
     fn told(&mut self, role: &Role, event: &WatchEvent) -> Move {
-        if self.stage == TwoPhaseStage::Waiting && event.path.starts_with(&*role.path) {
+        let is_own = path::ancestry(&event.path).any(|ancestor| *ancestor == *role.path);
+        if self.stage == TwoPhaseStage::Waiting && is_own {
             return self.read(role, 1);
         }
         Move::Wait
@@ -238,7 +239,7 @@ impl Automaton for Site {
 
     fn told(&mut self, role: &Role, event: &WatchEvent) -> Move {
         match self.stage {
-            SiteStage::Idle if event.kind == EventKind::NodeCreated => self.begin(role),
+            SiteStage::Idle if event.path == role.child(&site(self.number)) => self.begin(role),
             SiteStage::Awaiting if event.path == role.path => self.read(role),
             _ => Move::Wait,
         }
