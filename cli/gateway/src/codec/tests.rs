@@ -11,7 +11,7 @@ use quorumscope_core::ids::{ClientId, ServerId};
 use quorumscope_core::random::{Random, Stream};
 use quorumscope_core::script::{Command, ProgramAction, parse_command};
 use quorumscope_core::time::Duration;
-use quorumscope_core::zookeeper::{ErrorCode, Zxid};
+use quorumscope_core::zookeeper::{CreateMode, ErrorCode, Request, Zxid};
 
 use super::*;
 use crate::Plan;
@@ -137,6 +137,40 @@ fn any_bytes_are_refused_or_become_a_line_that_reads_back() {
     }
     assert_eq!(verbs.len(), 21);
     assert!((2_000..5_000).contains(&malformed), "{malformed}");
+}
+
+/// Whether a create has a mode that its operation may contradict, so that only one of the two has a time to live.
+fn has_odd_mode(request: &Request) -> bool {
+    match request {
+        Request::Create { mode, .. } => {
+            mode.ttl().is_some() || matches!(mode, CreateMode::Unknown(_))
+        }
+        Request::Multi(parts) | Request::MultiRead(parts) => parts.iter().any(has_odd_mode),
+        _ => false,
+    }
+}
+
+/// The servers refuse a request that is too large by this size, and the links charge for it.
+#[test]
+fn the_size_of_a_request_is_the_length_of_its_encoding() {
+    // The decoder rewrites these: addresses of members, modes of watches, credentials, and the old form of `setWatches`.
+    let rewritten = [16, 17, 18, 100, 101];
+    let shapes = SHAPES.into_iter().filter(|(op, _)| !rewritten.contains(op));
+    let mut writer = writer(2);
+    let mut compared = 0;
+    for (op, shape) in shapes.cycle().take(2_000) {
+        writer.int(1);
+        writer.int(op);
+        writer.fields(shape);
+        let bytes = std::mem::take(&mut writer.bytes);
+        if let Ok((_, Packet::Request(request))) = packet(&bytes)
+            && !has_odd_mode(&request)
+        {
+            assert_eq!(request.frame_size(), bytes.len(), "{request:?}");
+            compared += 1;
+        }
+    }
+    assert!(compared > 1_000, "{compared}");
 }
 
 /// Three programs send random requests while servers crash.

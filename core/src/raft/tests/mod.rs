@@ -3,6 +3,7 @@
 mod chaos;
 mod elections;
 mod membership;
+mod promises;
 mod properties;
 mod scenarios;
 mod snapshots;

@@ -1,8 +1,11 @@
 //! Rules that hold for every kind of message, and for every set of servers that answer.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use super::chaos::{CHANGES, Features, wander_with};
 use super::testing::{Bench, Letter, entry, s};
+use crate::base::sample;
 use crate::raft::*;
 
 /// One message of each kind that a server of `term` can send about its own term. `ReadIndex` is left out, because any later
@@ -128,5 +131,85 @@ fn a_joint_configuration_reads_commits_and_elects_exactly_with_a_majority_of_eac
             [has_both; 3],
             "{reached:?}"
         );
+    }
+}
+
+/// Dissertation §3.10: a leader that hands over accepts nothing new, so that its successor can catch up.
+#[test]
+fn a_leader_that_hands_over_appends_nothing() {
+    let change = Reconfiguration {
+        voters: vec![s(1), s(2)],
+        learners: Vec::new(),
+        transition: Transition::AsNeeded,
+    };
+    let mut simple = Bench::new(3);
+    simple.elect(s(1));
+    let joint = joint_cluster(&[2, 3, 4, 5]);
+    for (mut bench, input) in [
+        (simple, Input::Reconfigure(change)),
+        (joint, Input::LeaveJoint),
+    ] {
+        let before = bench.at(s(1)).log().last_index();
+        bench.isolate(s(2));
+        bench.input(s(1), Input::Transfer { to: s(2) });
+        bench.input(s(1), input.clone());
+        assert!(bench.propose(s(1), 7).is_err());
+        assert_eq!(bench.at(s(1)).log().last_index(), before, "{input:?}");
+
+        // The same input works once the transfer is given up.
+        bench.now += bench.settings.election_timeout.1 * 2;
+        bench.beat(s(1));
+        bench.settle();
+        bench.input(s(1), input.clone());
+        assert!(bench.at(s(1)).log().last_index() > before, "{input:?}");
+    }
+}
+
+/// The state line announces the next election from `next_campaign`.
+#[test]
+fn a_server_campaigns_at_its_deadline_exactly_if_it_says_so() {
+    let mut answers = BTreeSet::new();
+    for seed in 0..sample::size(40, 400) {
+        let features = Features {
+            time: true,
+            cuts: true,
+            check_quorum: true,
+            lease_reads: seed % 2 == 0,
+            ..CHANGES
+        };
+        let bench = wander_with(features, seed, 3, Rules::default(), 500);
+        for &id in bench.members().iter().filter(|id| bench.is_up(**id)) {
+            let mut replica = bench.at(id).clone();
+            let deadline = bench.timer(id, Timer::Election);
+            let Some(deadline) = deadline.filter(|_| replica.role() != Role::Leader) else {
+                continue;
+            };
+            let (term, announced) = (replica.term(), replica.next_campaign());
+            let timeout = Input::Timer(Timer::Election);
+            replica.step(deadline, Bits(seed), timeout, &mut Vec::new());
+            let has_stood = replica.term() > term;
+            assert_eq!(announced.is_some(), has_stood, "seed {seed}, {id}");
+            answers.insert(has_stood);
+        }
+    }
+    assert_eq!(answers.len(), 2);
+}
+
+#[test]
+fn no_order_of_two_appends_takes_a_follower_out_of_step() {
+    for is_swapped in [false, true] {
+        let mut bench = Bench::new(3);
+        bench.elect(s(1));
+        bench.beat(s(1));
+        bench.settle();
+        bench.propose(s(1), 1).unwrap();
+        bench.propose(s(1), 2).unwrap();
+        if is_swapped {
+            bench.mail.make_contiguous().reverse();
+        }
+        while let Some(letter) = bench.mail.pop_front() {
+            bench.deliver(letter);
+            assert_eq!(bench.at(s(1)).in_step().count(), 3, "{is_swapped}");
+        }
     }
 }

@@ -110,6 +110,8 @@ pub(in crate::raft) struct Bench {
     founders: usize,
     /// The configuration that the server now taking a step had at the start of that step.
     goes_by: Configuration,
+    /// Each leader that has told a successor to stand, with its term.
+    pub(super) handovers: BTreeSet<(ServerId, Term)>,
     draws: u64,
 }
 
@@ -160,6 +162,7 @@ impl Bench {
             members,
             founders,
             goes_by: Configuration::new([], []),
+            handovers: BTreeSet::new(),
             draws: 0,
         };
         for id in bench.members.clone() {
@@ -454,6 +457,7 @@ impl Bench {
                     {
                         self.votes.insert((id, term), to);
                     }
+                    self.check_message(id, &message);
                     self.mail.push_back(Letter {
                         from: id,
                         to,
@@ -485,6 +489,7 @@ impl Bench {
             }
         }
         self.note_leader(id);
+        self.check_machine(id);
         if let Some(token) = written {
             self.input(id, Input::Stored(token));
         }

@@ -2,6 +2,7 @@
 
 use super::testing::{Bench, disk, disk_of, ledger, s, three, voters, z};
 use super::wires::WireId;
+use crate::base::direct::Refusal;
 use crate::time::Duration;
 use crate::zab::*;
 
@@ -420,4 +421,31 @@ fn a_leader_makes_way_for_who_has_promised_a_higher_epoch_or_that_one_stays_out(
     assert!(bench.facts_of(s(3)).into_iter().filter(past).count() > 100);
     assert_eq!(bench.at(s(2)).epoch(), Some(Epoch::new(2)));
     assert!(!bench.at(s(3)).is_serving());
+}
+
+/// A leader that never got established may leave its epoch on any one disk.
+#[test]
+fn a_voter_or_an_observer_joins_whatever_epoch_it_has_accepted() {
+    let configuration = Configuration::new([s(1), s(2), s(3)], [s(4)]).unwrap();
+    for late in (1..=4).map(s) {
+        for accepted in 1..=4 {
+            let mut disks = vec![disk_of(&configuration, 1, &[(1, 1)]); 4];
+            disks[late.position()].accepted_epoch = Epoch::new(accepted);
+            let mut bench = Bench::stopped(disks, Rules::default(), Settings::default());
+            bench.invariants.committed = ledger(&[(1, 1)]);
+            for id in bench.ids().into_iter().filter(|id| *id != late) {
+                bench.restart(id);
+            }
+            bench.elect();
+            bench.restart(late);
+            bench.run_for(ms(3_000));
+            assert_all_hold(&bench, &[(1, 1)]);
+        }
+    }
+}
+
+#[test]
+fn a_leader_that_has_been_replaced_refuses_as_one_that_hands_over() {
+    let replaced = ProposeError::Replaced { leader: s(2) };
+    assert_eq!(Refusal::from(replaced), Refusal::Transferring);
 }

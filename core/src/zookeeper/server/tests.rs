@@ -2,6 +2,7 @@
 
 pub(super) mod testing;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use self::testing::*;
@@ -26,6 +27,17 @@ fn forward(boot: u64, first: u64, commands: &[Command]) -> Input {
             first,
             commands: commands.to_vec(),
         }),
+    }
+}
+
+fn heartbeat_of_term_2() -> Message<Command> {
+    Message::AppendEntries {
+        term: Term::new(2),
+        prev_index: Index::ZERO,
+        prev_term: Term::ZERO,
+        entries: Vec::new(),
+        commit: Index::ZERO,
+        round: 0,
     }
 }
 
@@ -113,21 +125,53 @@ fn a_new_leader_is_passed_what_the_old_one_was_and_clients_must_come_again() {
     let mut bench = Bench::follower();
     bench.hello(a(1), None);
     bench.sent.clear();
-    let heartbeat = Message::AppendEntries {
-        term: Term::new(2),
-        prev_index: Index::ZERO,
-        prev_term: Term::ZERO,
-        entries: Vec::new(),
-        commit: Index::ZERO,
-        round: 0,
-    };
-    bench.hear(3, heartbeat);
+    bench.hear(3, heartbeat_of_term_2());
     let (to, forward) = bench.forwarded().unwrap();
     assert_eq!((to, forward.commands.len()), (s(3), 1));
     assert_eq!(bench.closed, [(a(1), CloseReason::LeaderFound)]);
 }
 
+/// A leader skips the numbers that it has proposed, so a number that named two commands would lose the second.
+#[test]
+fn a_number_names_one_command_whichever_handshakes_are_abandoned() {
+    for left in 0..8 {
+        let mut bench = Bench::follower();
+        for count in 1..=3 {
+            bench.hello(a(count), None);
+        }
+        for count in (1..=3).filter(|count| left & (1 << (count - 1)) != 0) {
+            bench.step(Input::Disconnected(a(count)));
+        }
+        bench.pass(ms(700));
+        bench.hear(3, heartbeat_of_term_2());
+        bench.hello(a(4), None);
+        let mut named = BTreeMap::new();
+        for (_, forward) in bench.take_forwarded() {
+            for (number, command) in (forward.first..).zip(forward.commands) {
+                let first = named.entry(number).or_insert(command.session);
+                assert_eq!(*first, command.session, "{left:b}: number {number}");
+            }
+        }
+        assert!(named.len() >= 4, "{left:b}");
+    }
+}
+
 // Sessions.
+
+#[test]
+fn a_follower_owes_a_report_only_for_the_session_that_it_has_heard() {
+    let mut bench = Bench::follower();
+    bench.hello(a(1), None);
+    bench.hello(a(2), None);
+    let commands = bench.forwarded().unwrap().1.commands.to_vec();
+    let sessions = [commands[0].session, commands[1].session];
+    bench.commit(commands);
+    bench.pass(ms(100));
+    let owed = |bench: &Bench| sessions.map(|session| bench.server.will_report(session));
+    assert_eq!(owed(&bench), [false, false]);
+    bench.say(a(2), ToServer::Ping);
+    assert_eq!(owed(&bench), [false, true]);
+}
 
 #[test]
 fn a_client_is_welcome_once_its_session_is_committed() {
