@@ -8,6 +8,7 @@ mod build;
 mod clients;
 mod hosts;
 mod install;
+mod mutants;
 mod notices;
 // With a test in `tests/`, Cargo would rebuild this program while it runs, and Windows refuses that.
 #[cfg(test)]
@@ -39,6 +40,8 @@ cargo xtask test [--all]        run the checks: format scripts lint native kazoo
                                 install searches
                                 --resume: leave out the steps that have passed since a file last changed
 cargo xtask test --only STEP    run only STEP (may be given more than once); the step semver runs only this way
+cargo xtask mutants [--seed N]  plant 120 random bugs in Raft, Zab and the service, and list those that the tests miss
+                                --size N: another number of bugs; edits the source in place, and takes hours
 cargo xtask trunk               check in a browser that `trunk serve` works, with two versions of Trunk that it installs
 cargo xtask notices             write THIRD-PARTY-NOTICES.txt again, after a dependency has changed
 cargo xtask shots [PATH] [...]  take screenshots of the built page; --help tells the options
@@ -59,6 +62,10 @@ enum Task {
     Program {
         quick: bool,
         triple: Option<String>,
+    },
+    Mutants {
+        seed: u64,
+        size: usize,
     },
     Trunk,
     TrunkHook,
@@ -96,6 +103,10 @@ impl Task {
         let mut task = match name.as_str() {
             "serve" => Self::Serve { port: None },
             "build" => Self::Build { quick: false },
+            "mutants" => Self::Mutants {
+                seed: 1,
+                size: mutants::SIZE,
+            },
             "trunk" => Self::Trunk,
             "trunk-hook" => Self::TrunkHook,
             "install-hook" => Self::InstallHook,
@@ -126,6 +137,8 @@ impl Task {
                 (Self::Program { triple, .. }, Long("target")) => {
                     *triple = Some(arguments.value()?.string()?);
                 }
+                (Self::Mutants { seed, .. }, Long("seed")) => *seed = arguments.value()?.parse()?,
+                (Self::Mutants { size, .. }, Long("size")) => *size = arguments.value()?.parse()?,
                 (Self::Test { all, .. }, Long("all")) => *all = true,
                 (Self::Test { resume, .. }, Long("resume")) => *resume = true,
                 (Self::Test { only, .. }, Long("only")) => {
@@ -148,6 +161,7 @@ impl Task {
             Self::Serve { port } => serve::serve(port),
             Self::Build { quick: true } => build::prepare().and_then(|()| build::quick()),
             Self::Build { quick: false } => build::build(),
+            Self::Mutants { seed, size } => mutants::measure(seed, size),
             Self::Trunk => trunk::check(),
             Self::TrunkHook => build::for_trunk(),
             Self::InstallHook => build::for_install(),
