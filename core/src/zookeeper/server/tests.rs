@@ -163,7 +163,7 @@ fn a_follower_owes_a_report_only_for_the_session_that_it_has_heard() {
     let mut bench = Bench::follower();
     bench.hello(a(1), None);
     bench.hello(a(2), None);
-    let commands = bench.forwarded().unwrap().1.commands.to_vec();
+    let commands = bench.forwarded().unwrap().1.commands.clone();
     let sessions = [commands[0].session, commands[1].session];
     bench.commit(commands);
     bench.pass(ms(100));

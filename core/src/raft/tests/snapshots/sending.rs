@@ -190,7 +190,7 @@ fn a_follower_that_stays_silent_is_given_up_until_it_is_heard() {
     bench.beat(s(1));
     bench.settle_where(|letter| letter.message.kind() != MessageKind::InstallSnapshot);
     bench.isolate(s(3));
-    bench.now = bench.now + bench.settings.election_timeout.1;
+    bench.now += bench.settings.election_timeout.1;
     beat(&mut bench, 12);
     assert_eq!(state_of(&bench, s(3)), ProgressState::Probe);
     for command in 11..14 {
