@@ -214,6 +214,13 @@ written! {
 }
 
 impl Endpoint {
+    pub(crate) const fn server(self) -> Option<ServerId> {
+        match self {
+            Self::Server(server) => Some(server),
+            Self::Client(_) => None,
+        }
+    }
+
     /// The one at a place in the list of all servers, S1 first, and then all clients, A first.
     pub(crate) fn at(place: usize, servers: u16) -> Self {
         let client = place.checked_sub(servers.into());

@@ -2,6 +2,7 @@
 
 mod archive;
 mod causes;
+mod change;
 mod check;
 mod chronicler;
 mod companion;

@@ -19,6 +19,8 @@ pub struct Labels {
     /// Under Zab: the servers that know of a change of members, with the voters of each quorum that they need.
     pub(super) changes: Vec<(ServerId, Vec<Vec<ServerId>>)>,
     pub(super) grid: super::logs::grid::Grid,
+    /// See [`super::change::of`].
+    pub(super) change: Option<std::sync::Arc<super::change::Change>>,
     /// See [`super::logs::deletions`].
     pub(crate) deletions: Vec<super::logs::Deletion>,
     pub(crate) overwritten: Vec<super::logs::Overwritten>,

@@ -162,7 +162,12 @@ pub fn is_on_majority(view: &View, holder: &ServerView, entry: &EntryView) -> bo
     let stores = |server: &&ServerView| {
         server
             .entry(entry.index)
-            .is_some_and(|own| own.durable && is_same(view, (server.id, own), (holder.id, entry)))
+            // Under Multi-Paxos, a majority counts only within one ballot.
+            .is_some_and(|own| {
+                own.durable
+                    && own.term == entry.term
+                    && is_same(view, (server.id, own), (holder.id, entry))
+            })
     };
     let answers: Vec<_> = view
         .servers

@@ -30,13 +30,23 @@ pub enum Mark {
 pub struct Logs<'a> {
     world: &'a World,
     pub view: View,
+    first: u64,
 }
 
 impl<'a> Logs<'a> {
     /// `log` is the first place and the number of places.
     pub fn of(world: &'a World, log: (u64, u64)) -> Self {
         let view = View::of(world, &Scope::of_log(log.0, log.1));
-        Self { world, view }
+        Self {
+            world,
+            view,
+            first: log.0,
+        }
+    }
+
+    /// The first place that the view holds.
+    pub(super) const fn first(&self) -> u64 {
+        self.first
     }
 
     /// The last place of the longest log.
@@ -54,12 +64,12 @@ impl<'a> Logs<'a> {
     }
 
     /// Under Multi-Paxos: the value of a slot, which stays the same when it is proposed again with a new ballot.
-    fn value(&self, id: ServerId, index: u64) -> Option<&str> {
+    pub(super) fn value(&self, id: ServerId, index: u64) -> Option<&str> {
         Some(&self.view.labels.slot(id, index)?.value)
     }
 
     /// Whether a server has an entry with this `value`, or a snapshot that covers its place.
-    fn has(&self, id: ServerId, entry: &EntryView, value: Option<&str>) -> bool {
+    pub(super) fn has(&self, id: ServerId, entry: &EntryView, value: Option<&str>) -> bool {
         // Under Zab, places move when the end of an earlier epoch is truncated.
         if let Some(zxid) = entry.zxid {
             let is_covered = entry.committed

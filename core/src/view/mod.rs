@@ -14,6 +14,8 @@
 mod actual;
 mod build;
 pub(crate) mod causes;
+#[doc(hidden)]
+pub mod change;
 mod client;
 pub(crate) mod coordination;
 mod diagram;

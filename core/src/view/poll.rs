@@ -103,7 +103,7 @@ fn said(yes: bool) -> Answer {
 }
 
 /// The voters of each quorum that a server needs, the old ones first.
-fn groups(labels: &Labels, server: &ServerView) -> Vec<Vec<ServerId>> {
+pub(super) fn groups(labels: &Labels, server: &ServerView) -> Vec<Vec<ServerId>> {
     let known = &server.configuration;
     match labels.changes.iter().find(|(id, _)| *id == server.id) {
         Some((_, groups)) => {

@@ -1,9 +1,11 @@
 //! The layout of Present: the headline, the picture and one bar.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use quorumscope_core::ids::Endpoint;
 use quorumscope_core::view::View;
+use quorumscope_core::view::change::{self, Change, Subject, Tally};
 use yew::prelude::*;
 
 use super::layout::{dialog, refused_here, refused_in_form, thumb_acts};
@@ -19,10 +21,13 @@ use crate::panels::runs::RefusalNotice;
 use crate::panels::{present, state_line};
 use crate::pictures::diagram::Stretch;
 use crate::pictures::ring::{Stage, Ticker, explained, phases};
+use crate::pictures::tally;
+use crate::state::change::Scale;
 use crate::state::lecture::Lecture;
 use crate::state::model::Model;
 use crate::state::pane::{CLIENTS, Pane};
 use crate::state::programs::Programs;
+use crate::state::scenarios;
 use crate::svg::geometry::Size;
 use crate::svg::pen::css;
 use crate::svg::size::use_size;
@@ -115,8 +120,27 @@ fn ring_view(screen: &Screen) -> Rc<View> {
         own.clients.clear();
         own.links.retain(|link| are_servers([link.a, link.b]));
         (own.messages).retain(|message| are_servers([message.from, message.to]));
+        if let Some(change) = change::of(own) {
+            // This view teaches the service without consensus.
+            let mut change = Change::clone(change);
+            (change.arrows)
+                .retain(|arrow| are_servers([arrow.from, arrow.to]) && !arrow.is_replication());
+            Arc::new(change).mark(own);
+        }
     }
     view
+}
+
+/// The tally of the step, unless the lecturer has chosen another picture than the logs.
+fn shown_tally(screen: &Screen) -> Option<&Tally> {
+    let tally = change::of(&screen.view)?.tally.as_ref()?;
+    let scenario = screen.desk.scenario.and_then(scenarios::titled);
+    let is_of_scenario = scenario.is_some_and(|own| own.pane == Some(Pane::Messages));
+    match screen.desk.shown_pane? {
+        Pane::Log => Some(tally),
+        Pane::Messages if is_of_scenario && tally.subject == Subject::Votes => Some(tally),
+        _ => None,
+    }
 }
 
 /// What stands beside the ring.
@@ -124,11 +148,19 @@ fn picture(screen: &Screen, model: &Model, lecture: &Lecture) -> Html {
     let Some(scene) = screen.snapshot.clients_scene.clone() else {
         let stretch = lecture.stretch(model).map(|(from, to)| Stretch(from, to));
         let phases = phases(&screen.view).filter(|_| screen.desk.shows_time());
+        let tally = shown_tally(screen);
+        // The logs keep their size behind the tally, so that the next slide has them at once.
+        let covers = tally.is_some_and(Tally::replaces_logs);
+        // A service's own picture needs the whole room to be legible.
+        let has_form = matches!(screen.desk.shown_pane, Some(Pane::Form(_)));
         return html! {
-            <div class="beside-ring">
+            <div class={classes!("beside-ring", covers.then_some("covered"))}>
                 { for phases.map(|phases| html! { <p class="phase-strip">{ "cluster:" }{ phases }</p> }) }
-                <ContextProvider<Option<Stretch>> context={stretch}>{ lower(screen) }</ContextProvider<Option<Stretch>>>
-                { pictures::board(screen) }
+                { for tally.map(tally::tally) }
+                <ContextProvider<Scale> context={screen.change.scale().unwrap_or_default()}>
+                    <ContextProvider<Option<Stretch>> context={stretch}>{ lower(screen) }</ContextProvider<Option<Stretch>>>
+                </ContextProvider<Scale>>
+                { pictures::board(screen).filter(|_| !has_form) }
             </div>
         };
     };

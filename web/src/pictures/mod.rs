@@ -22,6 +22,7 @@ mod sequence;
 mod slots;
 mod spans;
 pub(crate) mod sweep;
+pub(crate) mod tally;
 #[cfg(test)]
 mod tests;
 

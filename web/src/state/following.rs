@@ -32,7 +32,13 @@ impl Following {
 
     pub(crate) fn pick(&mut self, player: &Player, subject: Option<Subject>) {
         self.follower = subject.map(|subject| Follower::new(player, subject));
-        (self.is_picked, self.step, self.path) = (subject.is_some(), None, None);
+        self.is_picked = subject.is_some();
+        self.step = None;
+        let path = self
+            .follower
+            .as_mut()
+            .and_then(|follower| follower.path(player));
+        self.path = path.map(Rc::new);
     }
 
     /// Notes whether the path is over. Only a run that plays calls this, so a reader who steps keeps the path.

@@ -2,6 +2,7 @@
 
 pub mod action;
 pub mod beside;
+pub(crate) mod change;
 pub(crate) mod clients_scene;
 pub(crate) mod controller;
 pub mod crossing;

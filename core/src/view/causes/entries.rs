@@ -63,6 +63,17 @@ impl Naming {
             Self::Slot => format!("slot {position}"),
         }
     }
+
+    /// The short name of several places, for an arrow: `entries 3, 4` or `slots 3–7`.
+    pub(crate) fn name_range(self, first: u64, last: u64) -> String {
+        let between = if first + 1 == last { ", " } else { "–" };
+        match self {
+            _ if first == last => self.name_at(first),
+            Self::Index => format!("entries {first}{between}{last}"),
+            Self::Zxid => format!("up to {}", self.name_at(last)),
+            Self::Slot => format!("slots {first}{between}{last}"),
+        }
+    }
 }
 
 impl Entry {

@@ -158,6 +158,11 @@ pub(super) fn is_same(
     one: (ServerId, &EntryView),
     other: (ServerId, &EntryView),
 ) -> bool {
+    // A new master of Multi-Paxos proposes an accepted value again in its own ballot, and it stays the same value.
+    let slot = |(server, entry): (ServerId, &EntryView)| view.labels.slot(server, entry.index);
+    if let Some((one, other)) = slot(one).zip(slot(other)) {
+        return one.value == other.value;
+    }
     let identity = |(server, entry): (ServerId, &EntryView)| {
         let cell = view.labels.cell(server, entry.index);
         (entry.term, cell.and_then(|cell| cell.identity))

@@ -1,7 +1,8 @@
 //! The line below the laboratory's grid. It tells one place of the logs in full, or explains the marks.
 
-use quorumscope_core::view::View;
+use quorumscope_core::spec::Ability;
 use quorumscope_core::view::logs::{Version, deletions, lost, overwritten, returned, versions};
+use quorumscope_core::view::{View, change};
 use quorumscope_core::zab::Pair;
 use yew::prelude::*;
 
@@ -18,6 +19,7 @@ pub(super) fn caption(props: &LogGridProps, sheet: &Sheet) -> Html {
         _ => None,
     };
     let text = selected
+        .or_else(|| change::of(view).map(|_| super::change::key(view, sheet)))
         .or_else(|| has_returned(view))
         .or_else(|| was_committed(view, sheet).filter(|_| props.selected.is_none()))
         .or_else(|| deleted(view))
@@ -108,8 +110,10 @@ fn pointers(props: &LogGridProps) -> Option<Html> {
 
 fn place(view: &View, index: u64) -> Option<Html> {
     let versions = versions(view, index);
+    let has_slots = view.protocol.has(Ability::Slots);
     let name = match versions.first()?.entry.zxid {
         Some(zxid) => format!("Transaction {}", Pair(zxid)),
+        None if has_slots => format!("Slot {index}"),
         None => format!("Entry {index}"),
     };
     let version = |Version {
@@ -120,6 +124,7 @@ fn place(view: &View, index: u64) -> Option<Html> {
         let request = view.labels.entry_request(servers[0], index);
         let operation = match entry.zxid {
             Some(_) => format!("{}{request}", entry.label),
+            None if let Some(slot) = view.labels.slot(servers[0], index) => slot.value.clone(),
             None => format!("{}{request}, of term {}", entry.label, entry.term),
         };
         let holders = if servers.len() == view.servers.len() {
@@ -127,11 +132,12 @@ fn place(view: &View, index: u64) -> Option<Html> {
         } else {
             named(servers)
         };
+        let decided = if has_slots { "chosen" } else { "committed" };
         let progress = match committed.len() {
             0 if entry.committed => String::new(),
-            0 => ", not known to be committed".to_owned(),
-            all if all == servers.len() => ", committed".to_owned(),
-            _ => format!(", known by {} to be committed", named(committed)),
+            0 => format!(", not known to be {decided}"),
+            all if all == servers.len() => format!(", {decided}"),
+            _ => format!(", known by {} to be {decided}", named(committed)),
         };
         format!(" {holders}: {operation}{progress}.")
     };

@@ -10,9 +10,10 @@ use yew::prelude::*;
 
 use super::heads::{differs, slanted};
 use super::row::term_end;
-use super::sheet::{Layout, Sheet};
+use super::sheet::{GHOST, Layout, Sheet};
 use super::words::{shortened, term_and_operation};
 use crate::pictures::ring::CROWN;
+use crate::state::change::Scale;
 use crate::state::log_window::{LogWindow, end_of};
 use crate::svg::geometry::Size;
 use crate::svg::lettering::{elide, width};
@@ -26,17 +27,29 @@ const APPLIED: f64 = 4.4;
 const SMALL: f64 = 0.88;
 /// How much wider than its room a word may be before it is cut. Until then its letters get narrower.
 const SQUEEZE: f64 = 1.25;
+/// The least width of a cell with its gap, in letters. It has room for `x = 1`.
+const NARROWEST: f64 = 2.7;
 /// A square has this size with its gap, unless the room has space for larger ones, or for too few.
 const SQUARE: f64 = 28.0;
 
-/// The grid in its room, and the number of columns that fit.
-pub(super) fn sheet(view: &View, room: Size, window: LogWindow) -> (Sheet, u64) {
-    let rows = view.servers.len().max(1) as f64;
-    let (sheet, count) = cells(view.labels.applied_keys(), room, rows, window);
-    if end_of(view) < count {
-        return (sheet, count);
+/// The grid in its room, and the number of columns that fit. `ghosts` rows have a line of deleted entries.
+pub(super) fn sheet(
+    view: &View,
+    room: Size,
+    window: LogWindow,
+    ghosts: usize,
+    lecture: Option<Scale>,
+) -> (Sheet, u64) {
+    let rows = view.servers.len().max(1) as f64 + GHOST * ghosts as f64;
+    let known = lecture.unwrap_or_default();
+    let end = end_of(view).max(known.end);
+    let keys = view.labels.applied_keys().max(known.keys);
+    let (sheet, count) = match lecture {
+        Some(_) => lecture_cells(view, keys, room, rows, window, end),
+        None => Some(cells(keys, room, rows, window, end)).filter(|(_, count)| end < *count),
     }
-    squares(view, room, rows, window)
+    .unwrap_or_else(|| squares(view, room, rows, window, end));
+    (Sheet { ghosts, ..sheet }, count)
 }
 
 /// The room for the applied values. Further keys widen it, up to a quarter of the grid.
@@ -45,25 +58,74 @@ fn applied_width(keys: usize, room: Size, letters: f64) -> f64 {
     wanted.min(room.width / 4.0).max(APPLIED * letters)
 }
 
-/// No measure of the cells depends on the entries, so nothing moves while the first ones come.
-fn cells(keys: usize, room: Size, rows: f64, window: LogWindow) -> (Sheet, u64) {
+/// The size of the letters in cells.
+fn cell_letters(room: Size, rows: f64) -> f64 {
     let letters = (room.width / 44.0).min(room.height / (1.5 + 1.6 * rows));
-    let letters = maths::clamp(letters, 11.0, 18.0).round();
-    let (head, top) = (NAMES * letters, 1.5 * letters);
+    maths::clamp(letters, 11.0, 18.0).round()
+}
+
+/// The cells keep their size while the first entries come. Then they get narrower, for as long as their words fit.
+fn cells(keys: usize, room: Size, rows: f64, window: LogWindow, end: u64) -> (Sheet, u64) {
+    let letters = cell_letters(room, rows);
     let right = room.width - applied_width(keys, room, letters);
-    let height = ((room.height - top) / rows).max(letters);
+    let span = right / letters - NAMES;
     // A low row has its term beside its operation, and needs a wider cell.
-    let wanted = if height < 2.2 * letters { 5.2 } else { 3.9 };
-    let count = ((right - head) / (wanted * letters)).round().max(3.0);
-    let column = (right - head) / count;
-    let (pitch, gap) = (
-        height.min(1.35 * column),
-        (0.25 * letters).min(0.1 * height),
-    );
+    let is_low = (room.height - 1.5 * letters) / rows < 2.2 * letters;
+    let beside = if is_low { 1.3 } else { 0.0 };
+    let usual = (span / (3.9 + beside)).round().max(3.0) as u64;
+    let most = (span / (NARROWEST + beside)) as u64;
+    let count = (end + 1).min(most).max(usual);
+    (columns(room, rows, window, right, count), count)
+}
+
+/// A lecture's longest log fills the room. Of a longer one, the cells show the end, unless most of it would be hidden.
+fn lecture_cells(
+    view: &View,
+    keys: usize,
+    room: Size,
+    rows: f64,
+    window: LogWindow,
+    end: u64,
+) -> Option<(Sheet, u64)> {
+    let letters = cell_letters(room, rows);
+    // The records of a small system mean nothing without their words, and a direct write needs few letters.
+    let has_records = view.protocol.system().is_some();
+    let narrowest = match keys {
+        _ if has_records => 4.2,
+        0 => NARROWEST,
+        _ => 2.1,
+    };
+    let fitting = |right: f64, least: f64| ((right / letters - NAMES) / least).max(3.0) as u64;
+    // The applied values give way to the entries.
+    let beside_values = room.width - applied_width(keys, room, letters);
+    let right = if keys > 0 && end <= fitting(beside_values, NARROWEST) {
+        beside_values
+    } else {
+        room.width
+    };
+    let most = fitting(right, narrowest);
+    let count = end.clamp(3, most);
     let sheet = Sheet {
+        // The window keeps a column free for a leader's pointer, which a slide does not show.
+        last: window.first + count - 1,
+        ..columns(room, rows, window, right, count)
+    };
+    (has_records || end <= 2 * most).then_some((sheet, count + 1))
+}
+
+/// So many columns of cells, which end at `right`.
+fn columns(room: Size, rows: f64, window: LogWindow, right: f64, count: u64) -> Sheet {
+    let letters = cell_letters(room, rows);
+    let (head, top) = (NAMES * letters, 1.5 * letters);
+    let height = ((room.height - top) / rows).max(letters);
+    let column = (right - head) / count as f64;
+    let (pitch, gap) = (height.min(1.5 * column), (0.25 * letters).min(0.1 * height));
+    Sheet {
         layout: Layout::Cells,
         window,
         pinned: None,
+        last: u64::MAX,
+        ghosts: 0,
         width: room.width,
         head,
         right,
@@ -74,11 +136,10 @@ fn cells(keys: usize, room: Size, rows: f64, window: LogWindow) -> (Sheet, u64) 
         pitch,
         pointers: pitch - gap,
         letters,
-    };
-    (sheet, count as u64)
+    }
 }
 
-fn squares(view: &View, room: Size, rows: f64, window: LogWindow) -> (Sheet, u64) {
+fn squares(view: &View, room: Size, rows: f64, window: LogWindow, end: u64) -> (Sheet, u64) {
     // The names take about two columns, and the slanted heads about four rows.
     // A tall room does not enlarge the squares, because fewer entries would fit.
     let height = room.height.min(0.52 * room.width);
@@ -88,16 +149,22 @@ fn squares(view: &View, room: Size, rows: f64, window: LogWindow) -> (Sheet, u64
     // The slanted heads give way before the rows get too thin for their numbers.
     let slant = (room.height - 1.5 * letters - rows * 1.25 * letters).min(5.2 * letters);
     let top = 1.5 * letters + if slant < 2.5 * letters { 0.0 } else { slant };
-    let pitch = ((room.height - top) / rows).min(1.15 * column).max(letters);
     // The last slanted head reaches beyond its column.
     let margin = match view.labels.applied_values() {
         [] => 0.5 * column,
         _ => applied_width(view.labels.applied_keys(), room, letters),
     };
+    // The squares of a log that fits are widened, so that they fill the room.
+    let span = room.width - margin - NAMES * letters;
+    let count = ((span / column) as u64).min(end + 2).max(PINNED + 3);
+    let column = column.max(span / count as f64);
+    let pitch = ((room.height - top) / rows).min(1.5 * column).max(letters);
     let sheet = Sheet {
         layout: Layout::Squares,
         window,
         pinned: pinned(view),
+        last: u64::MAX,
+        ghosts: 0,
         width: room.width,
         head: NAMES * letters,
         right: room.width - margin,
@@ -109,8 +176,7 @@ fn squares(view: &View, room: Size, rows: f64, window: LogWindow) -> (Sheet, u64
         pointers: 0.9 * pitch - 3.0,
         letters,
     };
-    let count = ((sheet.right - sheet.head) / column) as u64;
-    (sheet, count.max(PINNED + 3))
+    (sheet, count)
 }
 
 /// The indices, or under Zab the zxids, and above squares their operations.
@@ -147,7 +213,7 @@ pub(super) fn heads(view: &View, sheet: &Sheet, zxids: Option<&BTreeMap<u64, Zxi
         <g class="indices" role="row">
             <g class="title" role="columnheader"><text y={y.clone()}>{ title }</text></g>
             <>{ for sheet.indices().filter_map(head) }</>
-            if !view.labels.applied_values().is_empty() {
+            if !view.labels.applied_values().is_empty() && sheet.right < sheet.width {
                 <g class="title" role="columnheader"><text x={num(sheet.width).to_string()} y={y.clone()} text-anchor="end">{ "applied" }</text></g>
             }
         </g>
@@ -194,7 +260,7 @@ pub(super) fn background(server: &ServerView, sheet: &Sheet) -> Html {
 pub(super) fn applied(view: &View, server: &ServerView, sheet: &Sheet) -> Option<Html> {
     let values = view.labels.applied_values();
     let value_of = |server: &ServerView| Some(&values.iter().find(|(id, _)| *id == server.id)?.1);
-    let value = value_of(server)?;
+    let value = value_of(server).filter(|_| sheet.right < sheet.width)?;
     let serving = view
         .servers
         .iter()
@@ -237,10 +303,12 @@ fn indent(term: &str, sheet: &Sheet) -> f64 {
 
 /// As much of an operation as fits into a cell, on one line or on two.
 fn lines(operation: &str, room: f64, sheet: &Sheet) -> Vec<String> {
-    let (size, room) = (SMALL * sheet.letters, SQUEEZE * room);
-    let fit = |text: &str| shortened(text, room, size);
+    let size = SMALL * sheet.letters;
+    let fit = |text: &str| shortened(text, SQUEEZE * room, size);
     let wraps = sheet.cell >= 3.0 * size && width(operation, size) > room;
-    let halves = operation.split_once(' ').filter(|_| wraps);
+    // An assignment such as `x = 1` stays on one line.
+    let halves = operation.split_once(' ');
+    let halves = halves.filter(|(verb, _)| wraps && verb.chars().count() > 1);
     match halves.and_then(|(verb, object)| fit(verb).zip(fit(object))) {
         Some((verb, object)) => vec![verb, object],
         None => Vec::from_iter(fit(operation)),
@@ -258,10 +326,14 @@ pub(super) fn words(
     let (size, indent) = (SMALL * sheet.letters, indent(&term, sheet));
     let room = sheet.entry - indent - 4.0;
     let mut lines = lines(operation, room, sheet);
+    // Half a list of members would mislead.
+    if entry.content() == EntryKind::Configuration && lines.join(" ") != operation {
+        lines = self::lines("members", room, sheet);
+    }
     let own = lines.len();
     let old = replaced(view, server, entry).filter(|_| sheet.cell >= (own + 2) as f64 * size);
     lines.extend(old.and_then(|old| shortened(&old, SQUEEZE * room, size)));
-    let (above, term_x) = if indent > 0.0 {
+    let (above, term_x) = if indent > 0.0 || term.is_empty() {
         (0, indent / 2.0 + 1.0)
     } else {
         (1, sheet.entry / 2.0)
@@ -295,7 +367,7 @@ mod tests {
     use super::*;
 
     fn texts(operation: &str, width: f64, height: f64, rows: f64) -> Vec<String> {
-        let (sheet, _) = cells(1, Size { width, height }, rows, LogWindow::default());
+        let (sheet, _) = cells(1, Size { width, height }, rows, LogWindow::default(), 0);
         lines(operation, sheet.entry - indent("2", &sheet) - 4.0, &sheet)
     }
 
@@ -310,7 +382,7 @@ mod tests {
     #[test]
     fn five_rows_of_cells_fill_their_room() {
         for (width, height) in [(350.0, 180.0), (540.0, 200.0), (780.0, 400.0)] {
-            let (sheet, count) = cells(1, Size { width, height }, 5.0, LogWindow::default());
+            let (sheet, count) = cells(1, Size { width, height }, 5.0, LogWindow::default(), 0);
             assert!((0.9 * height..=height + 0.1).contains(&sheet.height(5)));
             assert!((sheet.left(count + 1) - sheet.right).abs() < 0.1);
         }

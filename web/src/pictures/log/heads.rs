@@ -69,5 +69,6 @@ pub(super) fn slanted(view: &View, index: u64, sheet: &Sheet) -> Option<Html> {
 
 /// Whether the logs have different entries at a place.
 pub(super) fn differs(view: &View, index: u64) -> bool {
-    versions(view, index).len() > 1
+    // The records of a small system are each server's own.
+    view.protocol.system().is_none() && versions(view, index).len() > 1
 }

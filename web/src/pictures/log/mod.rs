@@ -5,6 +5,7 @@
 //! frame in which only messages move costs one comparison.
 
 mod caption;
+mod change;
 mod gestures;
 mod grid;
 pub(crate) mod heads;
@@ -19,6 +20,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use quorumscope_core::ids::{Endpoint, ServerId};
+use quorumscope_core::view::change::of as change_of;
 use quorumscope_core::view::logs::{deletions, is_on_majority, overwritten, pinned, returned};
 use quorumscope_core::view::{About, PeerView, ServerView, View};
 use quorumscope_core::zookeeper::Zxid;
@@ -34,6 +36,7 @@ use super::ring::hover::use_hover;
 use super::ring::pointed::focus;
 use crate::input::intent::{Intent, Target};
 use crate::inspector::slots::has_slots;
+use crate::state::change::Scale;
 use crate::state::log_window::{LogWindow, end_of};
 use crate::svg::geometry::Size;
 use crate::svg::number::num;
@@ -87,6 +90,7 @@ impl LogGridProps {
             || (one.protocol, pinned(one)) == (other.protocol, pinned(other))
                 && (deletions(one), returned(one)) == (deletions(other), returned(other))
                 && overwritten(one) == overwritten(other)
+                && change_of(one) == change_of(other)
                 && one.labels.applied_values() == other.labels.applied_values()
                 && one.servers.len() == other.servers.len()
                 && one.servers.iter().zip(&other.servers).all(|(one, other)| {
@@ -162,7 +166,12 @@ pub(crate) enum Fitted {
 }
 
 /// The measures of the picture, the servers that have a row, and the number of columns that fit.
-fn arrange(props: &LogGridProps, room: Size, fitted: Option<Fitted>) -> (Sheet, Vec<usize>, u64) {
+fn arrange(
+    props: &LogGridProps,
+    room: Size,
+    fitted: Option<Fitted>,
+    scale: Option<Scale>,
+) -> (Sheet, Vec<usize>, u64) {
     let is_fitted = fitted.is_some();
     let (view, window) = (&props.view, props.window());
     let rows = if is_fitted {
@@ -170,14 +179,19 @@ fn arrange(props: &LogGridProps, room: Size, fitted: Option<Fitted>) -> (Sheet, 
     } else {
         rows(view)
     };
-    let strip = strip::sheet(room.width, rows.len(), window);
+    let ghosts = ghost_lines(view, &rows);
+    let strip = Sheet {
+        ghosts,
+        ..strip::sheet(room.width, rows.len(), window)
+    };
     // The records of a small system differ from server to server, so they need their words.
     let (sheet, count) = match (view.protocol.system(), is_fitted) {
         _ if fitted == Some(Fitted::Ends) => (
             strip::squeezed(strip, rows.len(), room.height),
             strip::columns(room.width, u64::MAX),
         ),
-        (None, true) => grid::sheet(view, room, window),
+        (Some(_), true) if scale.is_some() => grid::sheet(view, room, window, ghosts, scale),
+        (None, true) => grid::sheet(view, room, window, ghosts, scale),
         (None, false) => (strip, strip::columns(room.width, props.end())),
         (Some(_), true) => (
             strip::squeezed(strip, rows.len(), room.height),
@@ -186,6 +200,20 @@ fn arrange(props: &LogGridProps, room: Size, fitted: Option<Fitted>) -> (Sheet, 
         (Some(_), false) => (strip, strip::worded_columns(room.width, props.end())),
     };
     (sheet, rows, count)
+}
+
+/// How many of the servers at these positions have a line of deleted entries.
+fn ghost_lines(view: &View, rows: &[usize]) -> usize {
+    let servers = rows.iter().map(|position| &view.servers[*position]);
+    servers
+        .filter(|server| change::needs_line(view, server))
+        .count()
+}
+
+/// The top of the row that follows those of the servers at the positions `above`.
+fn top_after(view: &View, sheet: &Sheet, above: &[usize]) -> f64 {
+    let ghosts = ghost_lines(view, above);
+    Sheet { ghosts, ..*sheet }.height(above.len())
 }
 
 /// Under Zab: the zxids of the places that any log shown holds.
@@ -206,7 +234,8 @@ pub fn LogGrid(props: &LogGridProps) -> Html {
     let (window, end) = (props.window(), props.end());
     let fitted = use_context::<Fitted>().filter(|_| crate::FULL);
     let room = size.unwrap_or(super::ring::UNSEEN);
-    let (sheet, rows, count) = arrange(props, room, fitted);
+    let scale = use_context::<Scale>().filter(|_| crate::FULL);
+    let (sheet, rows, count) = arrange(props, room, fitted, scale);
     let count = size.map_or(window.count, |_| count);
     use_asking(window, window.fitted(count, end), &props.on_scroll);
     use_focus_at_last(&host, &grip);
@@ -230,7 +259,9 @@ pub fn LogGrid(props: &LogGridProps) -> Html {
                 { picture(props, &rows, &sheet, stop, &hands) }
                 { explained }
             </div>
-            if sheet.is_grid() {
+            if crate::FULL && scale.is_some() {
+                <p class="log-caption">{ change::key(&props.view, &sheet) }</p>
+            } else if sheet.is_grid() {
                 { caption::caption(props, &sheet) }
             }
             { scrollbar(&hands, window, end) }
@@ -293,7 +324,7 @@ fn picture(
                 <rect class="followed" x={num(left - 2.0).to_string()} y={num(numbers).to_string()} width={num(wide + 4.0).to_string()} height={num(sheet.height(rows.len()) - numbers).to_string()} rx="6" />
             }
             { heads }
-            { for rows.iter().enumerate().map(|(line, server)| row(props, line, *server, sheet, stop)) }
+            { for rows.iter().enumerate().map(|(line, server)| row(props, top_after(&props.view, sheet, &rows[..line]), *server, sheet, stop)) }
         </svg>
     }
 }
@@ -301,7 +332,7 @@ fn picture(
 /// The row of the server at `position`.
 fn row(
     props: &LogGridProps,
-    line: usize,
+    top: f64,
     position: usize,
     sheet: &Sheet,
     stop: Option<(ServerId, u64)>,
@@ -311,16 +342,16 @@ fn row(
         Some(Target::Entry { server: on, index }) if on == server.id => Some(index),
         _ => None,
     };
-    let open = server
-        .log
-        .iter()
-        .filter(|entry| sheet.is_grid() && !entry.committed);
+    // A third kind of outline would compete with the marks of a change.
+    let shows_majority =
+        sheet.is_grid() && change_of(view).is_none() && view.protocol.system().is_none();
+    let open = (server.log.iter()).filter(|entry| shows_majority && !entry.committed);
     let majority: Vec<_> = open
         .filter(|entry| is_on_majority(view, server, entry))
         .map(|entry| entry.index)
         .collect();
     html! {
-        <LogRow key={server.id.number()} view={Rc::clone(view)} row={position} top={sheet.top + line as f64 * sheet.pitch} sheet={*sheet}
+        <LogRow key={server.id.number()} view={Rc::clone(view)} row={position} {top} sheet={*sheet}
             lit={lit_entries(&props.lit, server.id)} {selected} stop={stop.filter(|(at, _)| *at == server.id).map(|(_, index)| index)}
             settled={quorumscope_core::view::logs::settled(view, server)} known={props.known(server.id)} {majority} />
     }
@@ -340,7 +371,7 @@ fn explain(
     };
     let Hint { title, text } = hint(&props.view, &pointing.target, props.known(server))?;
     let place = rows.iter().position(|row| *row == server.position())?;
-    let top = sheet.top + place as f64 * sheet.pitch;
+    let top = top_after(&props.view, sheet, &rows[..place]);
     let upright = if pointing.below {
         format!("top:{}px", num(top + sheet.pitch + 2.0))
     } else {

@@ -3,13 +3,14 @@
 use std::rc::Rc;
 
 use quorumscope_core::ids::ServerId;
+use quorumscope_core::view::change::of as change_of;
 use quorumscope_core::view::logs::{Deletion, deletions, overwritten};
 use quorumscope_core::view::{EntryKind, EntryView, PeerView, ServerView, View};
 use yew::prelude::*;
 
 use super::sheet::{Layout, Sheet};
 use super::words::{name, on_snapshot};
-use super::{grid, slots, strip};
+use super::{change, grid, slots, strip};
 use crate::inspector::slots::has_slots;
 use crate::pictures::ring::{tab_index, term_class};
 use crate::svg::lettering::{fitted, width};
@@ -49,6 +50,7 @@ impl PartialEq for LogRowProps {
             && deletions(&self.view) == deletions(&other.view)
             && self.view.labels.applied_values() == other.view.labels.applied_values()
             && overwritten(&self.view) == overwritten(&other.view)
+            && change_of(&self.view) == change_of(&other.view)
             && self.majority == other.majority
             && match (self.server(), other.server()) {
                 (Some(one), Some(other)) => same_log(one, other),
@@ -106,6 +108,8 @@ pub(super) fn LogRow(props: &LogRowProps) -> Html {
     // Only one remark stands behind a log.
     let limit = if has_room { sheet.right } else { 0.0 };
     let deletion_limit = if props.known.is_some() { 0.0 } else { limit };
+    // The change of a step shows the deleted entries themselves.
+    let has_frames = crate::FULL && change_of(&props.view).is_none();
     let entries = if server.last == 1 { "entry" } else { "entries" };
     html! {
         <g class={classes!("row", (!server.up).then_some("down"))} role="row" data-log={server.id.to_string()}
@@ -117,13 +121,14 @@ pub(super) fn LogRow(props: &LogRowProps) -> Html {
                 <text x={num(sheet.head - 0.8 * sheet.letters).to_string()} y={sheet.middle()} text-anchor="end">{ server.id.to_string() }</text>
             </g>
             { for background }
-            { snapshot(server, sheet, props.stop) }
+            { snapshot(&props.view, server, sheet, props.stop) }
             <>{ for cells }</>
             { for applied }
             <g class="marks" aria-hidden="true">
                 { joint_phases(&props.view, server, sheet) }
                 { on_its_way(server, sheet) }
-                { for deletions(&props.view).iter().find(|deletion| crate::FULL && deletion.server == server.id).map(|deletion| deleted(deletion, server, sheet, deletion_limit)) }
+                { change::ghosts(&props.view, server, sheet) }
+                { for deletions(&props.view).iter().find(|deletion| has_frames && deletion.server == server.id).map(|deletion| deleted(deletion, server, sheet, deletion_limit)) }
                 { for props.known.map(|(_, known)| pointers(known, server, sheet, limit)) }
             </g>
         </g>
@@ -179,6 +184,7 @@ fn cell(server: &ServerView, entry: &EntryView, props: &LogRowProps) -> Html {
         props.majority.contains(&entry.index).then_some("majority"),
         (props.selected == Some(entry.index)).then_some("selected"),
         is_in(props.lit).then_some("lit"),
+        change::class(&props.view, server, entry),
     );
     let mut label = match &replaced {
         Some(old) => format!(
@@ -241,7 +247,7 @@ pub(super) fn term_end(x: f64, sheet: &Sheet) -> Html {
 
 /// The block that stands for the entries that a log no longer holds, and dots under those that it
 /// still does though the snapshot stands for them, too.
-fn snapshot(server: &ServerView, sheet: &Sheet, stop: Option<u64>) -> Html {
+fn snapshot(view: &View, server: &ServerView, sheet: &Sheet, stop: Option<u64>) -> Html {
     let taken = server.snapshot;
     let block = sheet.span(1, taken.base).filter(|_| taken.base > 0);
     let block = block.map(|(left, wide)| {
@@ -251,7 +257,7 @@ fn snapshot(server: &ServerView, sheet: &Sheet, stop: Option<u64>) -> Html {
         let drawn = if width(&says, sheet.letters) <= room { &says } else { "snapshot" };
         let d = outline(wide, sheet.cell, false);
         html! {
-            <g class={classes!("snapshot", term_class(taken.term))} role="gridcell"
+            <g class={classes!("snapshot", term_class(taken.term), change::has_new_snapshot(view, server).then_some("added"))} role="gridcell"
                 transform={format!("translate({} 0)", num(left))} tabindex={tab_index(stop == Some(taken.base))}
                 aria-label={format!("{}, entries {says}", server.id)} data-snapshot={server.id.to_string()}
                 data-entry={format!("{}:{}", server.id, taken.base)} data-term={taken.term.to_string()}>

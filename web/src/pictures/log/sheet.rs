@@ -5,6 +5,9 @@ use quorumscope_core::view::logs::PINNED;
 use crate::state::log_window::LogWindow;
 use crate::svg::number::num;
 
+/// The height of a line of deleted entries, against that of a row.
+pub(super) const GHOST: f64 = 0.6;
+
 /// How entries are drawn.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Layout {
@@ -24,6 +27,10 @@ pub(super) struct Sheet {
     pub(super) window: LogWindow,
     /// The first of some earlier indices that take the place of the window's first columns. A gap follows them.
     pub(super) pinned: Option<u64>,
+    /// The last index that has a column, even if the window reaches further.
+    pub(super) last: u64,
+    /// How many rows have a line of deleted entries below them.
+    pub(super) ghosts: usize,
     /// The whole width.
     pub(super) width: f64,
     /// What the names of the servers take of it.
@@ -60,7 +67,7 @@ impl Sheet {
     /// The indices that have a column.
     pub(super) fn indices(&self) -> impl Iterator<Item = u64> {
         let pinned = self.pinned.map_or(0..0, |first| first..first + PINNED);
-        pinned.chain(self.tail()..=self.window.last())
+        pinned.chain(self.tail()..=self.window.last().min(self.last))
     }
 
     pub(super) fn shows(&self, index: u64) -> bool {
@@ -69,7 +76,7 @@ impl Sheet {
 
     /// The height of a picture with so many rows.
     pub(super) fn height(&self, rows: usize) -> f64 {
-        self.top + rows as f64 * self.pitch
+        self.top + (rows as f64 + GHOST * self.ghosts as f64) * self.pitch
     }
 
     /// The middle of a row, where letters stand.
@@ -90,7 +97,7 @@ impl Sheet {
     pub(super) fn span(&self, first: u64, last: u64) -> Option<(f64, f64)> {
         let (first, last) = (
             first.max(self.pinned.unwrap_or(self.window.first)),
-            last.min(self.window.last()),
+            last.min(self.window.last()).min(self.last),
         );
         (first <= last).then(|| {
             let left = self.left(first);

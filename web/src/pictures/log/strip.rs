@@ -8,7 +8,7 @@ use quorumscope_core::zookeeper::Zxid;
 use yew::prelude::*;
 
 use super::row::{bare_term, term_end};
-use super::sheet::{Layout, Sheet};
+use super::sheet::{GHOST, Layout, Sheet};
 use super::words::{shortened, term_and_operation};
 use crate::inspector::slots::has_slots;
 use crate::state::log_window::LogWindow;
@@ -56,6 +56,8 @@ pub(super) fn sheet(width: f64, rows: usize, window: LogWindow) -> Sheet {
         layout: Layout::Strip,
         window,
         pinned: None,
+        last: u64::MAX,
+        ghosts: 0,
         width,
         head: head(width),
         right: width,
@@ -71,7 +73,7 @@ pub(super) fn sheet(width: f64, rows: usize, window: LogWindow) -> Sheet {
 
 /// The same with rows that move together until they fit into `height`, as long as their letters fit.
 pub(super) fn squeezed(sheet: Sheet, rows: usize, height: f64) -> Sheet {
-    let room = (height - sheet.top) / rows.max(1) as f64;
+    let room = (height - sheet.top) / (rows.max(1) as f64 + GHOST * sheet.ghosts as f64);
     let pitch = room.max(sheet.letters + 3.0).min(sheet.pitch);
     let cell = sheet.cell * pitch / sheet.pitch;
     Sheet {

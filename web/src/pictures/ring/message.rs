@@ -78,7 +78,8 @@ pub(super) fn whereabouts(
 /// cover each other, so the first of them that is no heartbeat stands for them.
 pub(super) fn drawn(view: &View) -> Vec<(&MessageView, usize)> {
     let mut drawn: Vec<(&MessageView, usize)> = Vec::with_capacity(view.messages.len());
-    for message in &view.messages {
+    let shown = |message: &&MessageView| !super::change::hides(view, message);
+    for message in view.messages.iter().filter(shown) {
         if !view.is_stalled(message) {
             drawn.push((message, 0));
         } else if let Some((first, count)) = drawn.iter_mut().find(|(first, count)| {

@@ -10,6 +10,7 @@ mod zab_progress;
 
 mod acts;
 pub(crate) mod apart;
+mod change;
 mod client;
 mod commit;
 mod election;
@@ -195,9 +196,21 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
         },
     );
     let path = props.path.clone().filter(|_| crate::FULL);
+    let step = change::of_step(view);
     let layout = use_memo(
-        (Same(places.clone()), path.clone().map(Same)),
-        |(places, path)| Layout::clone(&places.0).completed(path.as_ref().map(|path| &*path.0)),
+        (
+            Same(places.clone()),
+            path.clone().map(Same),
+            step.map(|step| (step.clone(), change::taken_pairs(view))),
+        ),
+        |(places, path, step)| {
+            let layout = Layout::clone(&places.0);
+            match step {
+                Some((step, taken)) => layout.with_change(step, taken),
+                None => layout,
+            }
+            .completed(path.as_ref().map(|path| &*path.0))
+        },
     );
     let hands = Hands {
         view: Rc::clone(view),
@@ -226,6 +239,7 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
     } else {
         Vec::new()
     };
+    let has_arrows = step.is_some_and(|step| !step.arrows.is_empty());
     let Size { width, height } = layout.size;
     let acts = match props.selected {
         Some(Target::Server(id)) if crate::FULL && !props.menus => {
@@ -259,13 +273,18 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
             if crate::FULL && scene.is_some() {
                 <scene::Backdrop view={Rc::clone(view)} layout={Rc::clone(&layout)} marks={Rc::clone(&marks)} />
             }
-            { commit::commit(view, &layout) }
+            if step.is_none() {
+                { commit::commit(view, &layout) }
+            }
             { transfers(view, &layout) }
             if crate::FULL && view.protocol.has(Ability::Epochs) {
                 { zab::votes(view, &layout) }
                 { zab::synchronisation(view, &layout) }
             }
-            { election::arrows(view, &layout, &votes) }
+            if !has_arrows {
+                { election::arrows(view, &layout, &votes) }
+            }
+            { change::arrows(view, &layout) }
             if crate::FULL {
                 <motion::Motion view={Same(Rc::clone(view))} layout={Same(Rc::clone(&layout))} marks={Same(Rc::clone(&marks))} />
             } else {
@@ -282,6 +301,7 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
             }
             { clients(view, &layout, &marks) }
             { path_layer(path::Layer::Numbers) }
+            { change::notes(view, &layout) }
             if !hands.lasso.is_empty() {
                 <polygon class="lasso" points={outline(&hands.lasso)} />
             }

@@ -106,7 +106,7 @@ fn messages(view: &View, now: Time, layout: &Layout, marks: &Marks) -> Html {
 
 /// Messages that died a moment ago.
 fn deaths(view: &View, now: Time, layout: &Layout) -> Html {
-    if view.deaths.is_empty() {
+    if view.deaths.is_empty() || super::change::of_step(view).is_some() {
         return Html::default();
     }
     let groups = Groups::of(view);

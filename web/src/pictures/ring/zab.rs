@@ -13,9 +13,9 @@ use crate::svg::number::num;
 /// A vote of a server that looks, for another.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Proposal {
-    from: ServerId,
+    pub(super) from: ServerId,
     /// The candidate.
-    to: ServerId,
+    pub(super) to: ServerId,
     /// A quorum supports it: it only waits for a better vote.
     settled: bool,
 }
@@ -74,7 +74,7 @@ pub(super) fn synchronisation(view: &View, layout: &Layout) -> Html {
     let arrows = transfers(view).into_iter().filter_map(|(from, to, mode)| {
         let way = layout.link(from.into(), to.into())?;
         let (middle, word) = (way.at(0.5), zab_facts::mode(mode));
-        let width = 7.6 * word.len() as f64 + 10.0;
+        let width = 9.4 * word.len() as f64 + 10.0;
         Some(html! {
             <g key={to.number()} class="sync k-append" data-sync={format!("{from}->{to}")} data-mode={word} data-explains={format!("sync {to}")}>
                 { arrow(way.shortened(4.0, clear)) }

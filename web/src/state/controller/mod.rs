@@ -4,6 +4,7 @@
 //! the [`View`] and the [`Snapshot`] that the components draw. Nothing here needs a browser, so `tests` drives it natively.
 
 mod act;
+mod change;
 mod effect;
 mod explore;
 mod frame;
@@ -126,6 +127,7 @@ pub(crate) struct Controller<P> {
     /// The second run, while two are watched side by side.
     pub(crate) beside: Option<Box<Beside>>,
     pub(crate) following: Following,
+    pub(crate) change: super::change::Source,
     pub(crate) inside: Inside,
     /// The tabs of the pane.
     pub(crate) tabs: Vec<Pane>,
@@ -178,6 +180,7 @@ impl<P: Pictures> Controller<P> {
             diagram: DiagramSource::default(),
             beside: None,
             following: Following::default(),
+            change: super::change::Source::default(),
             inside: Inside::default(),
             tabs: Vec::new(),
             parameters: Rc::new([]),

@@ -97,6 +97,7 @@ impl<P: Pictures> Controller<P> {
             if is_laboratory && !(self.desk.shows_clients && self.desk.in_clients_view) {
                 (model.player()).add_grid(&mut view, self.desk.log.follow.then_some(first));
             }
+            self.mark_change(model, &mut view);
             self.view = Rc::new(view);
             if self.log_first() == first {
                 break;

@@ -8,6 +8,7 @@
 
 mod arranged;
 mod bar;
+mod change;
 mod floor;
 mod labels;
 mod parting;
@@ -25,6 +26,7 @@ use self::ring::Ring;
 
 pub(crate) use crate::svg::geometry::{Area, Point, Segment, Size, inside};
 pub(crate) use arranged::bearing_of;
+pub(crate) use change::{NOTE_LETTERS, Note};
 pub(crate) use labels::{Anchor, LINE, Label, Words};
 pub(crate) use seats::{CAPTION, Homes, Seat};
 pub(crate) use steps::{Arrow, BADGE, Route};
@@ -105,6 +107,8 @@ pub(crate) struct Layout {
     pub(crate) form: Form,
     /// The path that is followed.
     pub(crate) route: Route,
+    /// What the step that rests has changed.
+    pub(crate) changes: change::Changes,
     /// The room that all of them take.
     floor: Floor,
 }
@@ -181,6 +185,7 @@ impl Layout {
             clients: Vec::new(),
             form: Form::Ring,
             route: Route::default(),
+            changes: change::Changes::default(),
             floor: Floor::new(size),
         }
     }

@@ -24,18 +24,18 @@ pub(crate) struct Arrow(pub(crate) [Point; 3]);
 
 impl Arrow {
     /// The part up to `share` of the way, by de Casteljau's construction.
-    fn up_to(self, share: f64) -> Self {
+    pub(super) fn up_to(self, share: f64) -> Self {
         let [from, control, to] = self.0;
         let first = Segment::new(from, control).at(share);
         let second = Segment::new(control, to).at(share);
         Self([from, first, Segment::new(first, second).at(share)])
     }
 
-    fn at(self, share: f64) -> Point {
+    pub(super) fn at(self, share: f64) -> Point {
         self.up_to(share).0[2]
     }
 
-    fn pieces(self) -> [Segment; 4] {
+    pub(super) fn pieces(self) -> [Segment; 4] {
         [0.0, 0.25, 0.5, 0.75].map(|share| Segment::new(self.at(share), self.at(share + 0.25)))
     }
 }
@@ -66,7 +66,13 @@ impl Layout {
         let mut steps = Steps::on(self);
         let share = |hop: &Hop| if hop.from == server { 0.45 } else { 1.0 };
         hops.iter()
-            .filter_map(|hop| Some(steps.arrow(*hop)?.up_to(share(hop))))
+            .filter_map(|hop| {
+                Some(
+                    steps
+                        .arrow(hop.from, hop.to, hop.is_lost)?
+                        .up_to(share(hop)),
+                )
+            })
             .collect()
     }
 
@@ -83,7 +89,7 @@ impl Layout {
         for step in &path.steps {
             let hops = step.hops.iter();
             let arrows = hops
-                .filter_map(|hop| Some((steps.arrow(*hop)?, hop.is_lost)))
+                .filter_map(|hop| Some((steps.arrow(hop.from, hop.to, hop.is_lost)?, hop.is_lost)))
                 .collect();
             legs.push(steps.number(step.at, arrows));
         }
@@ -93,15 +99,15 @@ impl Layout {
 }
 
 /// A path that is being placed. Its numbers belong on the links, so their floor has none of the layout's lines.
-struct Steps<'a> {
+pub(super) struct Steps<'a> {
     layout: &'a Layout,
-    floor: Floor,
+    pub(super) floor: Floor,
     /// The sender, the receiver and the bend of each arrow so far.
     arrows: Vec<(Endpoint, Endpoint, f64)>,
 }
 
 impl<'a> Steps<'a> {
-    fn on(layout: &'a Layout) -> Self {
+    pub(super) fn on(layout: &'a Layout) -> Self {
         Self {
             layout,
             floor: layout.floor.without_lines(),
@@ -110,8 +116,8 @@ impl<'a> Steps<'a> {
     }
 
     /// The arrow that crosses the least, and keeps off the other arrows between the same ends.
-    fn arrow(&mut self, hop: Hop) -> Option<Arrow> {
-        let (layout, from, to) = (self.layout, hop.from, hop.to);
+    pub(super) fn arrow(&mut self, from: Endpoint, to: Endpoint, is_lost: bool) -> Option<Arrow> {
+        let layout = self.layout;
         let link = Segment::new(layout.place(from)?, layout.place(to)?);
         let ends = [layout.thing(from)?, layout.thing(to)?];
         let mut best = (f64::INFINITY, 0.0, Arrow([link.from; 3]));
@@ -138,11 +144,7 @@ impl<'a> Steps<'a> {
         }
         let (_, bend, arrow) = best;
         self.arrows.push((from, to, bend));
-        Some(if hop.is_lost {
-            arrow.up_to(LOST_AT)
-        } else {
-            arrow
-        })
+        Some(if is_lost { arrow.up_to(LOST_AT) } else { arrow })
     }
 
     /// The number of a step at `end`: on the first of its arrows, or else beside `end`.
@@ -165,8 +167,8 @@ impl<'a> Steps<'a> {
         };
         self.floor.search(wish, &|_| 0.0, &mut best);
         let at = self.take(best, wish.shape);
-        for piece in arrows.iter().flat_map(|(arrow, _)| arrow.pieces()) {
-            self.floor.draw(piece, 0.0, 5.0);
+        for (arrow, _) in &arrows {
+            self.keep_clear(*arrow);
         }
         let tether = Segment::new(wish.shape.centre, at).shortened(reach, BADGE);
         let is_attached = arrows
@@ -179,6 +181,13 @@ impl<'a> Steps<'a> {
         Some(Leg { arrows, at, tether })
     }
 
+    /// Asks the things that follow to keep off an arrow.
+    pub(super) fn keep_clear(&mut self, arrow: Arrow) {
+        for piece in arrow.pieces() {
+            self.floor.draw(piece, 0.0, 5.0);
+        }
+    }
+
     /// How far from the centre of a server or client its arrows end.
     fn rim(&self, end: Endpoint) -> f64 {
         match end {
@@ -187,7 +196,7 @@ impl<'a> Steps<'a> {
         }
     }
 
-    fn take(&mut self, best: Option<Offer>, wish: Shape) -> Point {
+    pub(super) fn take(&mut self, best: Option<Offer>, wish: Shape) -> Point {
         let shape = best.map_or(wish, |offer| offer.shape);
         self.floor.put(Thing::Note, shape);
         shape.centre

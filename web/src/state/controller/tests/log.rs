@@ -2,6 +2,8 @@
 
 use super::markup::text_of;
 use super::page::Page;
+use crate::state::action::Action;
+use crate::state::log_window::LogWindow;
 
 #[test]
 fn every_entry_is_named_by_the_words_that_are_drawn_on_it() {
@@ -33,9 +35,13 @@ fn a_committed_write_that_failed_is_struck_out() {
     page.advance(400);
     page.see("[data-entry='S1:4'] [data-refused=NODEEXISTS]");
     assert_eq!(page.count("[data-refused]"), 5);
-    for _ in 0..6 {
+    for _ in 0..12 {
         page.run("request leader");
     }
+    page.act(Action::LogWindow(LogWindow {
+        follow: false,
+        ..LogWindow::default()
+    }));
     page.reads(".log .indices g:has([data-refused=NODEEXISTS])", "4");
     assert_eq!(page.count("[data-refused]"), 1);
 }

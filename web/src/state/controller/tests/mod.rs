@@ -5,6 +5,7 @@
 
 mod acts;
 mod api;
+mod change;
 mod chord;
 mod clients;
 mod compare;

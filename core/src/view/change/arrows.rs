@@ -1,0 +1,362 @@
+//! Picks the few messages that have decided a stretch.
+
+use super::{Stretch, Subject, facts_of};
+use crate::concern::Concern;
+use crate::gist::FactKind;
+use crate::ids::{Endpoint, ServerId, Zxid};
+use crate::message_kinds::Purpose;
+use crate::raft::{self, CampaignFact, RaftFact, Role, StepDownReason, VoteRefusal};
+use crate::sim::{BodyKind, Death, Fact};
+use crate::view::causes::{Message, Naming, Trigger};
+use crate::zab::{self, ServerState, ZabFact};
+
+/// More arrows than these tell nothing any more. Each of nine servers can have one to its leader.
+const MAX_ARROWS: usize = 8;
+
+/// One or more messages from one server or client to another.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Arrow {
+    pub from: Endpoint,
+    pub to: Endpoint,
+    pub cargo: Cargo,
+    pub way: Way,
+    /// Whether the same has been sent in the other direction, too.
+    pub is_mutual: bool,
+    naming: Naming,
+}
+
+/// How far a message has come.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Way {
+    /// A fault has destroyed it, or holds it back.
+    Stopped,
+    Flying,
+    Arrived,
+}
+
+/// What a message says.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Cargo {
+    /// A candidate's question, or the answer yes. The flag marks a pre-vote.
+    Canvass(bool),
+    Vote(bool),
+    Refusal(VoteRefusal),
+    /// The term that has made a leader step down.
+    LaterTerm(u64),
+    Epoch(u32),
+    /// The first and the last index, slot or zxid.
+    Entries(u64, u64),
+    /// A confirmation that a commit has counted.
+    Stored,
+    /// The news of a commit.
+    Commit,
+    Rejection,
+    Snapshot,
+    /// A server's reply to a client of ZooKeeper.
+    Answer,
+    /// Any other message that is no routine, and whether it says yes.
+    Other(BodyKind, bool),
+}
+
+impl Arrow {
+    /// The words on the arrow.
+    pub fn label(&self) -> String {
+        let words = match self.cargo {
+            Cargo::Entries(first, last) => return self.naming.name_range(first, last),
+            Cargo::LaterTerm(term) => return format!("term {term}"),
+            Cargo::Epoch(epoch) => return format!("epoch {epoch}"),
+            Cargo::Canvass(false) => "vote?",
+            Cargo::Canvass(true) => "pre-vote?",
+            Cargo::Vote(false) => "vote",
+            Cargo::Vote(true) => "pre-vote",
+            Cargo::Refusal(VoteRefusal::StaleTerm { .. }) => "no: old term",
+            Cargo::Refusal(VoteRefusal::AlreadyVoted { .. }) => "no: has voted",
+            Cargo::Refusal(VoteRefusal::HearsLeader { .. }) => "no: has a leader",
+            Cargo::Refusal(VoteRefusal::LogNotUpToDate { .. }) => "no: log behind",
+            Cargo::Refusal(VoteRefusal::LowerPriority { .. }) => "no: priority",
+            Cargo::Stored => "stored",
+            Cargo::Commit => "commit",
+            Cargo::Rejection => "rejected",
+            Cargo::Snapshot => "snapshot",
+            Cargo::Answer => "answer",
+            Cargo::Other(kind, says_yes) => kind.told(says_yes).0,
+        };
+        words.to_owned()
+    }
+
+    pub fn joins(&self, one: Endpoint, other: Endpoint) -> bool {
+        [(one, other), (other, one)].contains(&(self.from, self.to))
+    }
+
+    /// Whether it belongs to the everyday copying of entries.
+    pub const fn is_replication(&self) -> bool {
+        matches!(
+            self.cargo,
+            Cargo::Entries(..) | Cargo::Stored | Cargo::Commit
+        )
+    }
+
+    /// Arrows of a higher tier push all those of lower tiers out of the picture.
+    fn tier(&self, subject: Option<Subject>) -> u8 {
+        let servers = [self.from, self.to].map(Endpoint::server);
+        let is_of_election = matches!(
+            self.cargo,
+            Cargo::Canvass(_) | Cargo::Vote(_) | Cargo::Refusal(_) | Cargo::LaterTerm(_)
+        );
+        let is_of_race = matches!(
+            self.cargo,
+            Cargo::Canvass(_) | Cargo::Refusal(VoteRefusal::AlreadyVoted { .. })
+        );
+        match servers {
+            // Two clients talk only when one of them is the file server, whose answer is the lesson.
+            [None, None] => 5,
+            // The news of a commit follows every write.
+            _ if self.cargo == Cargo::Commit => 0,
+            [None, _] | [_, None] => 1,
+            _ if subject == Some(Subject::Votes) && !is_of_election => 1,
+            // Outside the tally of an election, a lost race for votes is a detail.
+            _ if subject != Some(Subject::Votes) && self.way == Way::Arrived && is_of_race => 2,
+            _ if self.way == Way::Flying && !self.rank(subject).0 => 2,
+            _ => 3,
+        }
+    }
+
+    /// Of the arrows between two servers, the one with the highest rank is drawn.
+    fn rank(&self, subject: Option<Subject>) -> (bool, u8) {
+        let rank = match self.cargo {
+            Cargo::Vote(false) | Cargo::Refusal(_) if subject == Some(Subject::Votes) => 11,
+            Cargo::Canvass(false) if subject == Some(Subject::Votes) => 10,
+            Cargo::Epoch(_) if subject == Some(Subject::Epochs) => 11,
+            Cargo::Snapshot => 10,
+            Cargo::Other(kind, _) if kind.row().purpose == Purpose::Recovery => 10,
+            Cargo::Entries(..) => 8,
+            Cargo::LaterTerm(_) | Cargo::Rejection => 7,
+            Cargo::Epoch(_) => 6,
+            Cargo::Vote(false) | Cargo::Refusal(_) => 5,
+            Cargo::Stored | Cargo::Canvass(false) | Cargo::Other(_, false) => 4,
+            Cargo::Vote(true) | Cargo::Answer | Cargo::Other(..) => 3,
+            Cargo::Canvass(true) => 2,
+            Cargo::Commit => 1,
+        };
+        // A message that is on its way at the end has decided nothing yet, unless the stretch is about it.
+        (self.way == Way::Arrived || rank > 9, rank)
+    }
+}
+
+pub(super) fn pick(stretch: &Stretch<'_>, subject: Option<Subject>) -> Vec<Arrow> {
+    let mut arrows: Vec<Arrow> = zab_votes(stretch);
+    let term = super::tally::contested_term(stretch);
+    let messages = stretch.trace.messages.iter();
+    let messages = messages.filter(|message| {
+        let voted_in = reasons(stretch, message).find_map(super::tally::term_of);
+        // The votes of an earlier term would add up to a wrong count.
+        let is_ballot = message.kind.row().purpose == Purpose::Election;
+        !is_ballot || voted_in.is_none() || term.is_none() || voted_in == term
+    });
+    for arrow in messages.filter_map(|message| arrow(stretch, message)) {
+        add(&mut arrows, arrow, subject);
+    }
+    // A voter's arrow to its candidate explains why it refuses the others.
+    let voters: Vec<_> = (arrows.iter())
+        .filter(|arrow| arrow.cargo == Cargo::Vote(false))
+        .map(|arrow| arrow.from)
+        .collect();
+    arrows.retain(|arrow| {
+        let has_voted = matches!(
+            arrow.cargo,
+            Cargo::Refusal(VoteRefusal::AlreadyVoted { .. })
+        );
+        !(has_voted && voters.contains(&arrow.from))
+    });
+    let highest = arrows.iter().map(|arrow| arrow.tier(subject)).max();
+    arrows.retain(|arrow| Some(arrow.tier(subject)) == highest);
+    let surplus = arrows.len().saturating_sub(MAX_ARROWS);
+    arrows.split_off(surplus)
+}
+
+/// Adds an arrow unless a more telling one joins the same servers.
+fn add(arrows: &mut Vec<Arrow>, mut arrow: Arrow, subject: Option<Subject>) {
+    let place = (arrows.iter()).position(|old| old.joins(arrow.from, arrow.to));
+    if let Some(place) = place {
+        let old = &arrows[place];
+        if old.rank(subject) > arrow.rank(subject) {
+            return;
+        }
+        let is_same_way = (old.from, old.way) == (arrow.from, arrow.way);
+        match (old.cargo, &mut arrow.cargo) {
+            (Cargo::Entries(old_first, old_last), Cargo::Entries(first, last)) if is_same_way => {
+                *first = old_first.min(*first);
+                *last = old_last.max(*last);
+            }
+            (Cargo::Refusal(one), Cargo::Refusal(other)) => {
+                arrow.is_mutual = old.from != arrow.from
+                    && std::mem::discriminant(&one) == std::mem::discriminant(other);
+            }
+            _ => {}
+        }
+        arrows.remove(place);
+    }
+    arrows.push(arrow);
+}
+
+fn arrow(stretch: &Stretch<'_>, message: &Message) -> Option<Arrow> {
+    let is_inside = |moment: Option<usize>| moment.is_some_and(|at| stretch.moments.contains(&at));
+    let way = match (message.receiver(), message.stop()) {
+        (Some(receiver), _) => is_inside(Some(receiver)).then_some(Way::Arrived)?,
+        // The cross on a crashed server says enough.
+        (None, Some((_, Death::DeadServer | Death::ConnectionClosed))) => return None,
+        (None, Some((moment, _))) => is_inside(Some(moment)).then_some(Way::Stopped)?,
+        (None, None) => is_inside(message.sender).then_some(Way::Flying)?,
+    };
+    Some(Arrow {
+        from: message.from,
+        to: message.to,
+        cargo: cargo(stretch, message)?,
+        way,
+        is_mutual: false,
+        naming: stretch.trace.naming,
+    })
+}
+
+/// What a message has contributed. Most messages contribute nothing.
+fn cargo(stretch: &Stretch<'_>, message: &Message) -> Option<Cargo> {
+    use raft::MessageKind as Raft;
+    use zab::MessageKind as Zab;
+    let moments = &stretch.trace.moments;
+    let handled = message.receiver().map(|moment| &moments[moment]);
+    let effects = || handled.into_iter().flat_map(facts_of);
+    let has = |kind| handled.is_some_and(|moment| moment.has(kind));
+    let appended = handled.and_then(|moment| {
+        let mut gists = moment.facts.iter().map(|(_, gist)| gist);
+        gists.find(|gist| gist.kind == FactKind::Append)?.positions
+    });
+    if let Some((first, last)) = appended {
+        return Some(Cargo::Entries(first, last));
+    }
+    let later_term = effects().find_map(|fact| match fact {
+        Fact::Raft(RaftFact::SteppedDown {
+            role: Role::Leader,
+            reason: StepDownReason::HigherTerm { term, .. },
+        }) => Some(term.number()),
+        _ => None,
+    });
+    if let Some(term) = later_term {
+        return Some(Cargo::LaterTerm(term));
+    }
+    let row = message.kind.row();
+    let is_routine = row.is_routine || message.is_routine() || message.is_close;
+    let other = (!is_routine && row.purpose != Purpose::Connection)
+        .then_some(Cargo::Other(message.kind, message.says_yes));
+    match message.kind {
+        // The messages of a small system have no entries, and each tells its part by its name.
+        kind if kind.protocol().is_some_and(|own| own.system().is_some()) => other,
+        BodyKind::Raft(kind @ (Raft::RequestVote | Raft::PreVote)) => {
+            Some(Cargo::Canvass(kind == Raft::PreVote))
+        }
+        BodyKind::Raft(kind @ (Raft::RequestVoteReply | Raft::PreVoteReply)) => {
+            if message.says_yes {
+                return Some(Cargo::Vote(kind == Raft::PreVoteReply));
+            }
+            let reason = reasons(stretch, message).find_map(refusal)?;
+            Some(Cargo::Refusal(reason))
+        }
+        BodyKind::Frame(_) if row.is_reply && !is_routine => Some(Cargo::Answer),
+        BodyKind::Raft(Raft::InstallSnapshot) => Some(Cargo::Snapshot),
+        BodyKind::Raft(Raft::AppendEntriesReply) if !message.says_yes => Some(Cargo::Rejection),
+        BodyKind::Zab(Zab::AckEpoch) if handled.is_none() => other,
+        BodyKind::Zab(Zab::LeaderInfo) => effects().find_map(|fact| match fact {
+            Fact::Zab(ZabFact::EpochAccepted { epoch, .. }) => Some(Cargo::Epoch(epoch.number())),
+            _ => None,
+        }),
+        BodyKind::Zab(Zab::Diff | Zab::Trunc | Zab::Snap | Zab::Request | Zab::Sync)
+            if !message.is_echo =>
+        {
+            Some(Cargo::Other(message.kind, true))
+        }
+        _ if row.purpose == Purpose::Replication && row.is_reply => {
+            (handled.is_none() || is_counted(stretch, message)).then_some(Cargo::Stored)
+        }
+        _ if has(FactKind::Learn) => Some(Cargo::Commit),
+        _ if row.purpose == Purpose::Replication => {
+            // Entries that have arrived, and that the server had already, have changed nothing.
+            carried(stretch.trace.naming, message).filter(|_| handled.is_none())
+        }
+        BodyKind::Raft(Raft::InstallSnapshotReply) | BodyKind::Zab(_) => None,
+        _ => other,
+    }
+}
+
+/// The facts that have led to a message. An answer may wait for a disk, so its sender's earlier moments count, too.
+fn reasons<'a>(
+    stretch: &Stretch<'a>,
+    message: &Message,
+) -> impl Iterator<Item = &'a Fact> + use<'a> {
+    let moments = &stretch.trace.moments;
+    let sender = message.sender.map(|sender| &moments[sender]);
+    let chain = std::iter::successors(sender, move |moment| {
+        let parent = moment.parent.filter(|_| moment.trigger == Trigger::Local)?;
+        Some(&moments[parent])
+    });
+    chain.flat_map(facts_of)
+}
+
+pub(super) const fn refusal(fact: &Fact) -> Option<VoteRefusal> {
+    match *fact {
+        Fact::Raft(
+            RaftFact::VoteDenied { reason, .. }
+            | RaftFact::Campaign(CampaignFact::PreVoteDenied { reason, .. }),
+        ) => Some(reason),
+        _ => None,
+    }
+}
+
+/// Whether the receiver of a confirmation commits something with it, or later in the stretch.
+fn is_counted(stretch: &Stretch<'_>, message: &Message) -> bool {
+    message.receiver().is_some_and(|receiver| {
+        let mut later = stretch.trace.moments[receiver..].iter();
+        later.any(|moment| moment.at == Some(message.to) && moment.has(FactKind::Commit))
+    })
+}
+
+/// The entries in a message.
+fn carried(naming: Naming, message: &Message) -> Option<Cargo> {
+    let mut positions = message.concerns.iter().filter_map(|concern| match concern {
+        Concern::Entry(id) if naming == Naming::Zxid => {
+            Some(Zxid::new(id.term as u32, id.index as u32).number())
+        }
+        Concern::Entry(id) => Some(id.index),
+        _ => None,
+    });
+    let first = positions.next()?;
+    Some(Cargo::Entries(
+        first,
+        positions.next_back().unwrap_or(first),
+    ))
+}
+
+/// Zab's voters tell everybody each change of their mind, so only the votes that have elected a leader get an arrow.
+fn zab_votes(stretch: &Stretch<'_>) -> Vec<Arrow> {
+    let winner = stretch.facts().rev().find_map(|fact| match fact {
+        Fact::Zab(ZabFact::ElectionEnded { vote, state, .. }) if *state == ServerState::Leading => {
+            Some(vote.leader)
+        }
+        _ => None,
+    });
+    let earlier = stretch.trace.moments.iter().rev();
+    let own = earlier.filter(|moment| winner.is_some() && moment.at == winner.map(Into::into));
+    let quorum = own.flat_map(facts_of).find_map(|fact| match fact {
+        Fact::Zab(ZabFact::QuorumForVote { supporters, .. }) => Some(supporters),
+        _ => None,
+    });
+    let vote = |from: &ServerId| {
+        Some(Arrow {
+            from: (*from).into(),
+            to: winner.filter(|winner| winner != from)?.into(),
+            cargo: Cargo::Vote(false),
+            way: Way::Arrived,
+            is_mutual: false,
+            naming: Naming::Zxid,
+        })
+    };
+    quorum.into_iter().flatten().filter_map(vote).collect()
+}

@@ -1,0 +1,229 @@
+//! What a stretch of a run has changed on the servers, and the messages that decided it. The ring and the logs draw it
+//! while a step rests.
+//!
+//! `logs` compares the logs at both ends of the stretch, `arrows` picks the messages from the record of causes, and
+//! `tally` lists the votes, epochs or members if those are what has changed.
+
+mod arrows;
+mod logs;
+mod tally;
+#[cfg(test)]
+mod tests;
+
+use std::ops::Range;
+use std::sync::Arc;
+
+pub use self::arrows::{Arrow, Cargo, Way};
+pub use self::logs::{Deleted, LogChange};
+pub use self::tally::{Chip, ChipState, Subject, Tally, TallyRow};
+use super::causes::{Moment, Trace};
+use super::marks::Logs;
+use super::{Scope, ServerView, View};
+use crate::gist::FactKind;
+use crate::ids::ServerId;
+use crate::raft::{AppendRefusal, RaftFact, VoteRefusal};
+use crate::server::ServerRole;
+use crate::sim::{Fact, World, WorldFact};
+
+/// How many places at the end of the logs are compared. No picture shows more.
+const PLACES: u64 = 64;
+
+/// The difference that a stretch of a run has made.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Change {
+    /// Whether the picture rests at the end of the stretch. It then leaves out what only passes, such as heartbeats.
+    pub is_step: bool,
+    pub arrows: Vec<Arrow>,
+    /// Only the logs that have changed.
+    pub logs: Vec<LogChange>,
+    pub turns: Vec<(ServerId, Turn)>,
+    /// The links between servers that were cut, and work again.
+    pub healed: Vec<(ServerId, ServerId)>,
+    /// Votes and epochs have a tally only if the logs have no part in what has happened, beyond a new leader's no-op.
+    pub tally: Option<Tally>,
+}
+
+/// What has happened to a server. The ring alone shows only the state that follows.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Turn {
+    Crashed,
+    Restarted,
+    Added,
+    Paused,
+    Resumed,
+    Campaigned,
+    Elected,
+    SteppedDown,
+}
+
+impl Turn {
+    fn of(stretch: &Stretch<'_>, before: Option<&ServerView>, after: &ServerView) -> Option<Self> {
+        let Some(before) = before else {
+            return Some(Self::Added);
+        };
+        let has_restarted = stretch.facts().any(
+            |fact| matches!(fact, Fact::World(WorldFact::Restarted { server }) if *server == after.id),
+        );
+        let has_same_term = before.term == after.term;
+        let role = after.running_role();
+        let seeks_leader = matches!(role, Some(ServerRole::Candidate | ServerRole::Looking));
+        match (before.up, after.up) {
+            (true, false) => Some(Self::Crashed),
+            _ if after.leads() && !(before.leads() && has_same_term) => Some(Self::Elected),
+            (_, true) if has_restarted || !before.up => Some(Self::Restarted),
+            _ if before.leads() && !after.leads() => Some(Self::SteppedDown),
+            _ if after.paused && !before.paused => Some(Self::Paused),
+            _ if before.paused && !after.paused => Some(Self::Resumed),
+            _ if seeks_leader && !(role == before.running_role() && has_same_term) => {
+                Some(Self::Campaigned)
+            }
+            _ => None,
+        }
+    }
+
+    /// The words beside the server.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Crashed => "crashes",
+            Self::Restarted => "restarts",
+            Self::Added => "starts",
+            Self::Paused => "pauses",
+            Self::Resumed => "resumes",
+            Self::Campaigned => "new election",
+            Self::Elected => "new leader",
+            Self::SteppedDown => "steps down",
+        }
+    }
+}
+
+/// The moments of a trace that lie in the stretch. The trace begins earlier, where the first messages were sent.
+#[derive(Clone)]
+struct Stretch<'a> {
+    trace: &'a Trace,
+    moments: Range<usize>,
+}
+
+impl<'a> Stretch<'a> {
+    fn facts(&self) -> impl DoubleEndedIterator<Item = &'a Fact> + use<'a> {
+        self.trace.moments[self.moments.clone()]
+            .iter()
+            .flat_map(facts_of)
+    }
+
+    /// Whether something has happened that only the logs explain, although no log may have changed yet.
+    fn compares_logs(&self) -> bool {
+        let is_about_logs = |fact: &Fact| match fact {
+            Fact::Raft(RaftFact::AppendRejected { refusal, .. }) => {
+                !matches!(refusal, AppendRefusal::StaleTerm { .. })
+            }
+            _ => matches!(
+                arrows::refusal(fact),
+                Some(VoteRefusal::LogNotUpToDate { .. })
+            ),
+        };
+        let mut moments = self.trace.moments[self.moments.clone()].iter();
+        self.facts().any(is_about_logs) || moments.any(|moment| moment.has(FactKind::Recovery))
+    }
+}
+
+fn facts_of(moment: &Moment) -> impl DoubleEndedIterator<Item = &Fact> {
+    moment.facts.iter().map(|(record, _)| &record.fact)
+}
+
+impl Change {
+    /// Compares two worlds of one run. `trace` ends at `end`.
+    pub(crate) fn between(start: &World, end: &World, trace: &Trace) -> Self {
+        let first = trace
+            .moments
+            .partition_point(|moment| moment.event <= start.event());
+        let stretch = Stretch {
+            trace,
+            moments: first..trace.len(),
+        };
+        let [before, after] = [start, end].map(ends_of_logs);
+        let logs = logs::compare(&before, &after);
+        let concerns_logs = logs.iter().any(|log| log.is_substantial) || stretch.compares_logs();
+        let (before, after) = (&before.view, &after.view);
+        let tally = Tally::of(&stretch, before, after)
+            .filter(|tally| !concerns_logs || !tally.replaces_logs());
+        let subject = tally.as_ref().map(|tally| tally.subject);
+        let turn = |server: &ServerView| {
+            let turn = Turn::of(&stretch, before.servers.get(server.id.position()), server)?;
+            Some((server.id, turn))
+        };
+        let arrows = arrows::pick(&stretch, subject);
+        // The arrows across a healed link show that it works.
+        let healed = if arrows.is_empty() {
+            healed(before, after)
+        } else {
+            Vec::new()
+        };
+        Self {
+            is_step: true,
+            arrows,
+            logs,
+            turns: after.servers.iter().filter_map(turn).collect(),
+            healed,
+            tally,
+        }
+    }
+
+    /// Only the marks in the logs, for a picture that goes on playing.
+    pub fn of_logs(self) -> Option<Self> {
+        (!self.logs.is_empty()).then(|| Self {
+            logs: self.logs,
+            ..Self::default()
+        })
+    }
+
+    /// The change of a first step, which sets the scene. Only an election is worth showing of it.
+    #[must_use]
+    pub fn of_opening(self) -> Self {
+        if self.tally.as_ref().is_some_and(Tally::replaces_logs) {
+            return self;
+        }
+        Self {
+            is_step: true,
+            ..Self::default()
+        }
+    }
+
+    pub fn log(&self, server: ServerId) -> Option<&LogChange> {
+        self.logs.iter().find(|log| log.server == server)
+    }
+
+    /// Lets the pictures of `view` show this change.
+    pub fn mark(self: &Arc<Self>, view: &mut View) {
+        view.labels.change = Some(Arc::clone(self));
+    }
+}
+
+/// The change that [`Change::mark`] has put into a view.
+pub const fn of(view: &View) -> Option<&Arc<Change>> {
+    view.labels.change.as_ref()
+}
+
+fn ends_of_logs(world: &World) -> Logs<'_> {
+    let servers = View::of(world, &Scope::of_log(1, 0)).servers;
+    let end = servers.iter().map(|server| server.last).max().unwrap_or(0);
+    let mut logs = Logs::of(world, (end.saturating_sub(PLACES) + 1, PLACES));
+    // A transaction of Zab gets the label of its request only in the grid.
+    if cfg!(feature = "zab") && world.settings().protocol.traits().zxids {
+        super::logs::grid::add(&mut logs.view, world, None);
+    }
+    logs
+}
+
+fn healed(before: &View, after: &View) -> Vec<(ServerId, ServerId)> {
+    let cut = |view: &View| -> Vec<_> {
+        let links = view.links.iter();
+        links
+            .filter(|link| link.cut_from_a || link.cut_from_b)
+            .filter_map(|link| link.a.server().zip(link.b.server()))
+            .collect()
+    };
+    let still_cut = cut(after);
+    let mut healed = cut(before);
+    healed.retain(|link| !still_cut.contains(link));
+    healed
+}

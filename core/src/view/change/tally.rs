@@ -1,0 +1,329 @@
+//! The votes of an election, the epochs of Zab's discovery, or the members in a reconfiguration, as rows of chips.
+
+use super::{Stretch, facts_of};
+use crate::gist::FactKind;
+use crate::ids::{Endpoint, ServerId};
+use crate::raft::RaftFact;
+use crate::sentence::{listed, verb};
+use crate::sim::Fact;
+use crate::sorting::distinct;
+use crate::view::poll::groups;
+use crate::view::{ServerView, View, ZabView};
+use crate::zab::{Pair, ZabFact};
+
+/// A small table that shows what a stretch has changed, where the logs do not.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Tally {
+    pub subject: Subject,
+    pub title: String,
+    /// The heads of the columns, if they have any.
+    pub heads: &'static [&'static str],
+    pub rows: Vec<TallyRow>,
+    /// The number of chips that make a majority.
+    pub majority: Option<usize>,
+    pub note: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Subject {
+    Votes,
+    Epochs,
+    Members,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct TallyRow {
+    pub name: String,
+    pub chips: Vec<Chip>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Chip {
+    pub text: String,
+    /// The value that it has replaced.
+    pub former: Option<String>,
+    /// The term that gives it its colour.
+    pub term: u64,
+    pub state: ChipState,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ChipState {
+    Kept,
+    New,
+    Gone,
+    /// It does not count: a vote that has not arrived, or a member without a vote.
+    Open,
+}
+
+impl Chip {
+    fn new(text: &impl ToString, term: u64, state: ChipState) -> Self {
+        Self {
+            text: text.to_string(),
+            former: None,
+            term,
+            state,
+        }
+    }
+}
+
+impl Tally {
+    /// Whether it takes the whole room of the logs. The members stand above the entries that change them.
+    pub fn replaces_logs(&self) -> bool {
+        self.subject != Subject::Members
+    }
+
+    pub(super) fn of(stretch: &Stretch<'_>, before: &View, after: &View) -> Option<Self> {
+        if let Some(members) = members(before, after) {
+            return Some(members);
+        }
+        if !(cfg!(feature = "zab") && after.protocol.traits().zxids) {
+            return raft_votes(stretch, after);
+        }
+        // A change of leader goes through both, and the picture shows how far it has come.
+        let latest = stretch.facts().rev().find_map(|fact| match fact {
+            Fact::Zab(
+                ZabFact::EpochChosen { .. }
+                | ZabFact::EpochAccepted { .. }
+                | ZabFact::Established { .. },
+            ) => Some(epochs(before, after)),
+            Fact::Zab(ZabFact::VoteAdopted { .. } | ZabFact::QuorumForVote { .. }) => {
+                zab_votes(after)
+            }
+            _ => None,
+        });
+        let are_logs_empty = after.servers.iter().all(|server| server.last == 0);
+        latest.or_else(|| are_logs_empty.then(|| epochs(before, after)))
+    }
+}
+
+/// The term of Raft in which a server stands, votes or wins.
+pub(super) const fn term_of(fact: &Fact) -> Option<u64> {
+    match fact {
+        Fact::Raft(
+            RaftFact::StoodForElection { term, .. }
+            | RaftFact::VoteGranted { term, .. }
+            | RaftFact::VoteDenied { term, .. }
+            | RaftFact::BecameLeader { term, .. },
+        ) => Some(term.number()),
+        _ => None,
+    }
+}
+
+/// The latest term in which voters have answered. A failed election ends only when the next one begins, so a term
+/// that only has a candidate comes second.
+pub(super) fn contested_term(stretch: &Stretch<'_>) -> Option<u64> {
+    let is_answer = |fact: &&Fact| !matches!(fact, Fact::Raft(RaftFact::StoodForElection { .. }));
+    let answered = stretch.facts().filter(is_answer).filter_map(term_of).max();
+    answered.or_else(|| stretch.facts().filter_map(term_of).max())
+}
+
+fn raft_votes(stretch: &Stretch<'_>, after: &View) -> Option<Tally> {
+    let term = contested_term(stretch)?;
+    let trace = stretch.trace;
+    let mut rows: Vec<(ServerId, Vec<Chip>)> = Vec::new();
+    for (place, moment) in trace.moments.iter().enumerate() {
+        // The timers that a command sets off at once have no process of their own, but their facts do.
+        for (record, gist) in &moment.facts {
+            let Some(Endpoint::Server(server)) = record.who else {
+                continue;
+            };
+            if term_of(&record.fact) != Some(term) {
+                continue;
+            }
+            if gist.kind == FactKind::Campaign {
+                rows.push((server, vec![Chip::new(&server, term, ChipState::Kept)]));
+            }
+            let row = (rows.iter_mut()).find(|(own, _)| gist.peer == Some((*own).into()));
+            let Some((candidate, chips)) = row.filter(|_| gist.kind == FactKind::Vote) else {
+                continue;
+            };
+            // The reply waits for the voter's disk, so a later moment sends it.
+            let mut later = trace.moments[place..].iter();
+            let has_arrived = later.any(|moment| {
+                moment.at == Some((*candidate).into())
+                    && facts_of(moment).any(|fact| counts_vote(fact, server))
+            });
+            let has_won = after.servers[candidate.position()].leads();
+            let state = if has_arrived || has_won && chips.len() >= needed(after, *candidate) {
+                ChipState::Kept
+            } else {
+                ChipState::Open
+            };
+            let chip = Chip::new(&server, term, state);
+            if chips.iter().all(|old| old.text != chip.text) {
+                chips.push(chip);
+            }
+        }
+    }
+    votes(format!("Votes in term {term}"), rows, after)
+}
+
+fn counts_vote(fact: &Fact, voter: ServerId) -> bool {
+    matches!(*fact, Fact::Raft(RaftFact::VoteReceived { from, granted: true, .. }) if from == voter)
+}
+
+fn zab_votes(after: &View) -> Option<Tally> {
+    let running = || after.servers.iter().filter(|server| server.up);
+    let voters = || running().filter(|server| server.configuration.voters.contains(&server.id));
+    let candidates = distinct(voters().filter_map(|server| server.voted_for));
+    let row = |candidate: ServerId| {
+        let own = voters().filter(|server| server.voted_for == Some(candidate));
+        let chips = own.map(|server| Chip::new(&server.id, server.term, ChipState::Kept));
+        (candidate, chips.collect())
+    };
+    let rows = candidates.into_iter().map(row).collect();
+    votes("Votes".to_owned(), rows, after)
+}
+
+fn needed(view: &View, candidate: ServerId) -> usize {
+    let members = &view.servers[candidate.position()].configuration;
+    members.quorum.least(members.voters.len())
+}
+
+fn votes(title: String, rows: Vec<(ServerId, Vec<Chip>)>, after: &View) -> Option<Tally> {
+    let first = after.servers.get(rows.first()?.0.position())?;
+    let voters = &first.configuration.voters;
+    let down: Vec<_> = (after.servers.iter())
+        .filter(|server| !server.up && voters.contains(&server.id))
+        .map(|server| server.id)
+        .collect();
+    // One line cannot stand for the two majorities of a change of members.
+    let majority = (groups(&after.labels, first).len() == 1).then(|| needed(after, first.id));
+    let mut chips = rows.iter().flat_map(|(_, chips)| chips);
+    let note = if chips.any(|chip| chip.state == ChipState::Open) {
+        "A dashed vote has not reached its candidate.".to_owned()
+    } else if !down.is_empty() {
+        format!("{} {} down.", listed(&down), verb(down.len(), "is", "are"))
+    } else {
+        String::new()
+    };
+    let row = |(candidate, mut chips): (ServerId, Vec<Chip>)| {
+        let open: Vec<_> = (chips.extract_if(.., |chip| chip.state == ChipState::Open)).collect();
+        chips.extend(open);
+        TallyRow {
+            name: format!("for {candidate}"),
+            chips,
+        }
+    };
+    Some(Tally {
+        subject: Subject::Votes,
+        title,
+        heads: &[],
+        rows: rows.into_iter().map(row).collect(),
+        majority,
+        note,
+    })
+}
+
+fn epochs(before: &View, after: &View) -> Tally {
+    let row = |server: &ServerView| {
+        let now = server.zab.as_ref()?;
+        let earlier = before.servers.get(server.id.position());
+        let earlier = earlier.and_then(|earlier| earlier.zab.as_ref());
+        let epoch = |read: fn(&ZabView) -> u32| {
+            let former = earlier.map(read).filter(|former| *former != read(now));
+            let state = former.map_or(ChipState::Kept, |_| ChipState::New);
+            Chip {
+                former: former.map(|former| former.to_string()),
+                ..Chip::new(&read(now), read(now).into(), state)
+            }
+        };
+        let last = Chip::new(
+            &Pair(now.logged),
+            now.logged.epoch().into(),
+            ChipState::Kept,
+        );
+        Some(TallyRow {
+            name: server.id.to_string(),
+            chips: vec![
+                epoch(|zab| zab.accepted_epoch.number()),
+                epoch(|zab| zab.current_epoch.number()),
+                last,
+            ],
+        })
+    };
+    Tally {
+        subject: Subject::Epochs,
+        title: "Epochs".to_owned(),
+        heads: &["accepted", "current", "last zxid"],
+        rows: after.servers.iter().filter_map(row).collect(),
+        majority: None,
+        note: "An epoch is accepted first, and current after the sync.".to_owned(),
+    }
+}
+
+/// The voters of each quorum that a server needs, and the learners.
+#[derive(PartialEq)]
+struct Members {
+    groups: Vec<Vec<ServerId>>,
+    learners: Vec<ServerId>,
+}
+
+impl Members {
+    fn of(view: &View, server: &ServerView) -> Self {
+        Self {
+            groups: groups(&view.labels, server),
+            learners: server.configuration.learners.clone(),
+        }
+    }
+
+    fn has(&self, server: ServerId) -> bool {
+        self.groups.concat().contains(&server) || self.learners.contains(&server)
+    }
+}
+
+/// The members as one server knows them, if they have changed there. The leader's view comes first.
+fn members(before: &View, after: &View) -> Option<Tally> {
+    let mut changed = after.servers.iter().filter_map(|server| {
+        // A new server's first list of members is only its way to find the others.
+        let earlier = before.servers.get(server.id.position());
+        let old = Members::of(before, earlier.filter(|earlier| earlier.last > 0)?);
+        let new = Members::of(after, server);
+        (old != new && server.up).then_some((server, old, new))
+    });
+    let first = changed.next()?;
+    let (server, old, new) = changed.find(|(server, ..)| server.leads()).unwrap_or(first);
+    let informed: Vec<_> = (after.servers.iter())
+        .filter(|other| Members::of(after, other) == new)
+        .map(|other| other.id)
+        .collect();
+    let was_voter = |member: &ServerId| old.groups.first().is_some_and(|old| old.contains(member));
+    let voters = |name: &str, group: &[ServerId]| {
+        let chip = |member: &ServerId| {
+            let state = if was_voter(member) {
+                ChipState::Kept
+            } else {
+                ChipState::New
+            };
+            Chip::new(member, server.term, state)
+        };
+        TallyRow {
+            name: name.to_owned(),
+            chips: group.iter().map(chip).collect(),
+        }
+    };
+    let mut rows = match &new.groups[..] {
+        [old, new] => vec![voters("old voters", old), voters("new voters", new)],
+        groups => vec![voters("voters", &groups.concat())],
+    };
+    let gone = after.servers.iter().map(|other| other.id);
+    let gone = gone.filter(|other| old.has(*other) && !new.has(*other));
+    let gone = gone.map(|other| Chip::new(&other, 0, ChipState::Gone));
+    rows.last_mut()?.chips.extend(gone);
+    if !new.learners.is_empty() {
+        let learners = new.learners.iter();
+        rows.push(TallyRow {
+            name: "no vote".to_owned(),
+            chips: (learners.map(|member| Chip::new(member, 0, ChipState::Open))).collect(),
+        });
+    }
+    Some(Tally {
+        subject: Subject::Members,
+        title: format!("Members, as known to {}", listed(&informed)),
+        heads: &[],
+        rows,
+        majority: None,
+        note: String::new(),
+    })
+}

@@ -1,0 +1,160 @@
+//! The change of a stretch, beside the script that has made it.
+
+use super::*;
+use crate::history::Player;
+use crate::view::EntryView;
+
+/// Runs `before`, and returns the change that `stretch` makes, with the view at its end.
+fn change(before: &str, stretch: &str) -> (Change, View) {
+    let (header, lines) = before.split_once('|').unwrap();
+    let mut player = Player::open(&header.replace("; ", "\n")).unwrap();
+    let mut run = |lines: &str| {
+        for line in lines.split(';') {
+            player.run(line.trim()).unwrap();
+        }
+        player.position()
+    };
+    let (from, to) = (run(lines), run(stretch));
+    (player.change(from, to), player.view(&Scope::default()))
+}
+
+fn arrows(change: &Change) -> Vec<String> {
+    let arrows = change.arrows.iter();
+    let words = |arrow: &Arrow| format!("{}>{} {}", arrow.from, arrow.to, arrow.label());
+    crate::sorting::distinct(arrows.map(words))
+}
+
+fn rows(change: &Change) -> Vec<String> {
+    let words = |row: &TallyRow| {
+        let chips: Vec<_> = row.chips.iter().map(|chip| chip.text.as_str()).collect();
+        format!("{}: {}", row.name, chips.join(" "))
+    };
+    let tally = change.tally.as_ref().unwrap();
+    tally.rows.iter().map(words).collect()
+}
+
+const LED: &str = "servers 3|timeout S1; until S1 leader and S1 committed 1 and caught up";
+
+#[test]
+fn a_repair_shows_the_entries_that_came_and_those_that_went() {
+    let split = "isolate S1; request S1; request S1; wait 5ms; timeout S2; until S2 committed 2; request S2; until S2 committed 3";
+    let (change, view) = change(&format!("{LED}; {split}"), "heal all; wait 200ms");
+    assert!(arrows(&change).contains(&"S2>S1 entries 2, 3".to_owned()));
+    let s1 = ServerId::new(1);
+    assert_eq!(change.turns, [(s1, Turn::SteppedDown)]);
+    let log = change.log(s1).unwrap();
+    let gone = (log.deleted.iter()).map(|old| (old.index, old.operation.as_str()));
+    assert_eq!(gone.collect::<Vec<_>>(), [(2, "x = 1"), (3, "x = 2")]);
+    let added = |entry: &EntryView| log.has_added(entry);
+    let added: Vec<_> = view.servers[0].log.iter().map(added).collect();
+    assert_eq!(added, [false, true, true]);
+}
+
+#[test]
+fn a_split_vote_has_its_tally_and_one_arrow_for_the_rivals() {
+    let before = "servers 4|cut S1 S4; cut S2 S3";
+    let (change, _) = change(before, "timeout S1; timeout S3; wait 40ms");
+    assert_eq!(rows(&change), ["for S1: S1 S2", "for S3: S3 S4"]);
+    assert_eq!(change.tally.as_ref().unwrap().majority, Some(3));
+    let mutual: Vec<_> = (change.arrows.iter())
+        .filter(|arrow| arrow.is_mutual)
+        .collect();
+    assert_eq!(mutual.len(), 1);
+    assert_eq!(mutual[0].label(), "no: has voted");
+}
+
+#[test]
+fn a_vote_that_is_lost_does_not_count() {
+    let (change, _) = change("servers 3|cut S2 -> S1; cut S1 S3", "timeout S1; wait 40ms");
+    let chips = &change.tally.unwrap().rows[0].chips;
+    let states: Vec<_> = chips.iter().map(|chip| chip.state).collect();
+    assert_eq!(states, [ChipState::Kept, ChipState::Open]);
+}
+
+#[test]
+fn the_logs_stay_when_they_decide_an_election() {
+    let before = format!("{LED}; isolate S3; request S1; until S1 committed 2; crash S1; heal all");
+    let (change, _) = change(&before, "timeout S3; wait 40ms");
+    assert_eq!(arrows(&change), ["S2>S3 no: log behind"]);
+    assert_eq!(change.tally, None);
+}
+
+#[test]
+fn heartbeats_change_nothing() {
+    let (change, _) = change(&format!("{LED}; wait 200ms"), "wait 500ms");
+    assert_eq!(
+        change,
+        Change {
+            is_step: true,
+            ..Change::default()
+        }
+    );
+}
+
+#[test]
+fn a_reconfiguration_shows_its_members() {
+    let (change, _) = change(LED, "reconfigure S1 S2; wait 200ms");
+    assert_eq!(rows(&change), ["voters: S1 S2 S3"]);
+    assert_eq!(
+        change.tally.unwrap().rows[0].chips[2].state,
+        ChipState::Gone
+    );
+}
+
+#[test]
+#[cfg(feature = "zab")]
+fn a_new_leader_of_zab_shows_the_epochs() {
+    let before = "protocol zab; servers 3|until leader and caught up; wait 200ms";
+    let (change, _) = change(before, "crash S3; until S2 leader");
+    assert_eq!(arrows(&change), ["S2>S1 epoch 2"]);
+    let accepted = &change.tally.unwrap().rows[0].chips[0];
+    assert_eq!(
+        (accepted.former.as_deref(), &*accepted.text),
+        (Some("1"), "2")
+    );
+}
+
+/// The oracle compares whole logs by what they hold, and knows nothing of places or terms.
+#[test]
+fn the_marks_turn_the_old_logs_into_the_new_ones() {
+    let mut deletions = 0;
+    for (protocol, seed) in ["raft", "zab"]
+        .into_iter()
+        .flat_map(|own| (1..=3).map(move |seed| (own, seed)))
+    {
+        let mut player =
+            Player::open(&format!("protocol {protocol}\nservers 3\nseed {seed}")).unwrap();
+        let lines = "until leader; wait 200ms; request leader; wait 100ms; isolate leader; request leader; wait 2s; request leader; wait 100ms; heal all; wait 3s";
+        for line in lines.split("; ") {
+            let (from, before) = (player.position(), player.view(&Scope::default()));
+            player.run(line).unwrap();
+            let change = player.change(from, player.position());
+            let after = player.view(&Scope::default());
+            for (old, new) in before.servers.iter().zip(&after.servers) {
+                let log = change.log(new.id);
+                let gone = log.map_or(&[][..], |log| &log.deleted);
+                let kept = old
+                    .log
+                    .iter()
+                    .filter(|entry| gone.iter().all(|gone| gone.index != entry.index));
+                let added = new
+                    .log
+                    .iter()
+                    .filter(|entry| log.is_some_and(|log| log.has_added(entry)));
+                let expected: Vec<_> = kept
+                    .chain(added)
+                    .filter(|entry| entry.index > new.snapshot.base)
+                    .map(|entry| &entry.label)
+                    .collect();
+                let actual: Vec<_> = new.log.iter().map(|entry| &entry.label).collect();
+                assert_eq!(
+                    expected, actual,
+                    "{protocol}, seed {seed}, {line}, {}",
+                    new.id
+                );
+                deletions += gone.len();
+            }
+        }
+    }
+    assert!(deletions >= 6, "{deletions}");
+}

@@ -1,0 +1,111 @@
+//! Keeps the change that the ring and the logs show. Finding it takes a replay, so it outlasts a frame.
+
+use std::sync::Arc;
+
+use quorumscope_core::history::{Player, Position};
+use quorumscope_core::time::{Duration, Time};
+use quorumscope_core::view::change::Change;
+use quorumscope_core::view::{PathView, Scope, View};
+
+use super::log_window::end_of;
+use super::model::Model;
+
+/// The part of the run whose change is shown.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Stretch {
+    /// A step that rests, from its start to its end.
+    Step(Position, Position),
+    /// The first step of a lecture, which ends here.
+    Opening(Position),
+    /// The first and the last instant of a row of the story.
+    Row(Time, Time),
+}
+
+impl Stretch {
+    /// The stretch of a row's path, once the run has passed it.
+    pub(crate) fn of_row(path: &PathView, now: Time) -> Option<Self> {
+        let (first, last) = (path.steps.first()?.time, path.steps.last()?.time);
+        (last <= now).then_some(Self::Row(first, last))
+    }
+
+    fn change(self, player: &Player) -> Option<Change> {
+        let (first, last) = match self {
+            Self::Step(from, to) => return Some(player.change(from, to)),
+            Self::Opening(to) => {
+                let from = position_at(player, Time::ZERO).min(to);
+                return Some(player.change(from, to).of_opening());
+            }
+            Self::Row(first, last) => (first, last),
+        };
+        let earlier = first.since(Time::ZERO);
+        let before = Time::ZERO + earlier.saturating_sub(Duration::from_micros(1));
+        let [from, to] = [before, last].map(|time| position_at(player, time));
+        // The ring shows the row's messages already, as the numbered arrows of its path.
+        player.change(from, to).of_logs()
+    }
+}
+
+fn position_at(player: &Player, time: Time) -> Position {
+    let mut copy = player.clone();
+    copy.seek(time);
+    copy.position()
+}
+
+/// What the logs of a lecture must have room for, so that all its steps have one scale.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) struct Scale {
+    /// The last place of the longest log.
+    pub(crate) end: u64,
+    /// How many keys the applied values name.
+    pub(crate) keys: usize,
+}
+
+/// The number of a run, and that of its branch.
+type Branch = (u32, u32);
+
+#[derive(Default)]
+pub(crate) struct Source {
+    change: Option<(Branch, Stretch, Option<Arc<Change>>)>,
+    scale: Option<(Branch, Scale)>,
+}
+
+impl Source {
+    /// Adds the change of `stretch` to the view.
+    pub(crate) fn mark(&mut self, model: &Model, stretch: Stretch, view: &mut View) {
+        let branch = (model.number(), model.current_branch());
+        self.change
+            .take_if(|(old, known, _)| (*old, *known) != (branch, stretch));
+        let (.., change) = self.change.get_or_insert_with(|| {
+            let change = stretch.change(model.player());
+            (branch, stretch, change.map(Arc::new))
+        });
+        if let Some(change) = change {
+            change.mark(view);
+        }
+    }
+
+    /// Measures the logs where the lecture's branch ends.
+    pub(crate) fn measure(&mut self, model: &Model) {
+        let branch = (model.number(), model.current_branch());
+        if self.scale.is_some_and(|(known, _)| known == branch) {
+            return;
+        }
+        let mut end = model.player().clone();
+        end.go_live();
+        let mut view = end.view(&Scope::of_log(1, 0));
+        end.add_grid(&mut view, None);
+        let scale = Scale {
+            end: end_of(&view),
+            keys: view.labels.applied_keys(),
+        };
+        self.scale = Some((branch, scale));
+    }
+
+    pub(crate) fn forget_scale(&mut self) {
+        self.scale = None;
+    }
+
+    pub(crate) fn scale(&self) -> Option<Scale> {
+        self.scale.map(|(_, scale)| scale)
+    }
+}

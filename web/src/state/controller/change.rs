@@ -1,0 +1,44 @@
+//! Chooses the stretch of the run whose change the ring and the logs show.
+
+use quorumscope_core::view::View;
+
+use super::{Controller, Pictures};
+use crate::FULL;
+use crate::state::change::Stretch;
+use crate::state::model::Model;
+
+impl<P: Pictures> Controller<P> {
+    pub(super) fn mark_change(&mut self, model: &Model, view: &mut View) {
+        if FULL && self.presenting.lecture.is_some() {
+            self.change.measure(model);
+        } else {
+            self.change.forget_scale();
+        }
+        // A service with a scene of its own draws its own arrows, and two runs side by side share their steps.
+        if view.scene.is_some() || self.beside.is_some() {
+            return;
+        }
+        if let Some(stretch) = self.stretch(model) {
+            self.change.mark(model, stretch, view);
+        }
+    }
+
+    fn stretch(&self, model: &Model) -> Option<Stretch> {
+        let here = model.player().position();
+        if let Some(lecture) = self.presenting.lecture.as_ref().filter(|_| FULL) {
+            let rests = lecture.is_followed(model) && !lecture.is_playing(model);
+            let start = lecture.step_start(model);
+            let step = start.map_or(Stretch::Opening(here), |start| Stretch::Step(start, here));
+            return rests.then_some(step);
+        }
+        if let Some(performance) = model.performance() {
+            let direction = &performance.direction;
+            let previous = direction.cues[..performance.step].last();
+            let start = previous.map_or(direction.start, |cue| cue.at);
+            return (performance.has_arrived()).then_some(Stretch::Step(start, here));
+        }
+        let is_row = FULL && self.following.is_picked && self.desk.why.is_some();
+        let path = self.following.path.as_ref().filter(|_| is_row)?;
+        Stretch::of_row(path, model.player().now())
+    }
+}

@@ -1,0 +1,103 @@
+//! The picture of a step: what it has changed on the ring and in the logs.
+
+use super::page::Page;
+use crate::state::action::Action;
+use crate::state::lecture::Wish;
+
+const REPAIR: &str = "timeout S1; until S1 committed 1 and caught up; isolate S1; request S1; wait 5ms; timeout S2; until S2 committed 2; request S2; wait 100ms; heal all; wait 200ms";
+
+fn run(header: &str, lines: &str) -> Page {
+    let mut page = Page::still();
+    page.load(header);
+    page.pause();
+    for line in lines.split("; ") {
+        page.run(line);
+    }
+    page
+}
+
+/// Presents the run, and calls `look` at each step.
+fn present(page: &mut Page, mut look: impl FnMut(&Page)) {
+    page.act(Action::Present(Wish::Open));
+    look(page);
+    while !page.has("[data-present=next][aria-disabled]") {
+        page.press("PageDown");
+        if page.is_playing() {
+            page.lacks("[data-decides], [data-deleted], .tally");
+            page.press("PageDown");
+        }
+        look(page);
+    }
+}
+
+#[test]
+fn the_slides_of_a_repair_show_votes_and_a_struck_entry_at_one_scale_without_heartbeats() {
+    let mut page = run("servers 3\n", REPAIR);
+    let (mut tallies, mut struck, mut columns) = (Vec::new(), Vec::new(), Vec::new());
+    present(&mut page, |page| {
+        page.lacks(".message.beat, .deaths, .agreed");
+        tallies.extend(page.texts(".tally h2"));
+        columns.push(page.count(".indices [role=columnheader]:not(.title)"));
+        if page.has("[data-deleted]") {
+            struck.extend(page.texts("[data-deleted='S1:2']"));
+            page.see("[data-decides='S2->S1']");
+            page.see("[data-entry='S1:2'].added");
+            page.see("[data-entry='S1:1'].quiet");
+            page.reads(".log-caption", "deleted");
+        }
+    });
+    assert!(
+        tallies.contains(&"Votes in term 2".to_owned()),
+        "{tallies:?}"
+    );
+    assert_eq!(struck, ["x = 1"]);
+    assert!(columns.iter().all(|count| *count == 3), "{columns:?}");
+}
+
+#[test]
+fn a_row_of_the_story_marks_what_it_has_done_to_the_logs() {
+    let mut page = run("servers 3\n", REPAIR);
+    page.lacks(".entry.added");
+    let episodes = page.screen.snapshot.episodes.clone();
+    let row = episodes.iter().rfind(|episode| episode.is_write).unwrap();
+    page.act(Action::Follow(row.subject, row.row.line.event));
+    page.see("[data-entry='S3:3'].added");
+    page.lacks("[data-entry='S3:1'].added, .entry.quiet");
+}
+
+#[test]
+fn a_step_of_a_figure_keeps_its_arrows() {
+    let mut page = Page::open("servers 3\n", "", &[("show", "state ring log")]);
+    page.run("until leader committed 1 and caught up");
+    page.call(|model| model.direct_link("request leader", "", "").unwrap());
+    page.until(|page| page.has("[data-says='entry 2']"));
+    page.see(".entry.added");
+}
+
+#[test]
+fn the_laboratory_keeps_cells_for_nine_entries() {
+    let page = run(
+        "servers 5\n",
+        &[
+            "until leader",
+            &["request leader"; 8].join("; "),
+            "wait 100ms",
+        ]
+        .join("; "),
+    );
+    page.reads("[data-entry='S1:9']", "x = 8");
+    page.lacks(".indices .object");
+}
+
+#[test]
+fn one_value_in_two_ballots_is_no_conflict() {
+    let script = include_str!("../../../../../scenarios/multi-paxos-hole.scope");
+    let mut page = Page::still();
+    page.load(script);
+    let mut differing = Vec::new();
+    present(&mut page, |page| {
+        differing.extend(page.texts(".indices .differs"))
+    });
+    differing.dedup();
+    assert_eq!(differing, ["4"]);
+}
