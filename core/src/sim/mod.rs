@@ -38,6 +38,7 @@ mod standstill;
 mod systems;
 #[cfg(test)]
 mod tests;
+pub(crate) mod values;
 mod world;
 mod zookeeper;
 

@@ -57,6 +57,8 @@ pub(crate) struct Past {
     pub(crate) uncompacted: Vec<std::sync::Arc<(EventId, Node)>>,
     /// The latest writes that were refused for their version, the newest first.
     pub(super) conflicts: Arc<std::collections::VecDeque<super::zookeeper::conflicts::Conflict>>,
+    /// The first values that commands have asked to store.
+    pub(crate) values: super::values::Values,
     /// Whether an operator has written a configuration file, which can split the cluster in two.
     pub(crate) has_files: bool,
     /// The latest packet that was lost while it waited for its link.

@@ -48,7 +48,7 @@ impl SlowLinks {
                     (Endpoint::Server(from), Endpoint::Server(to))
                         if links.contains(&(from, to)) =>
                     {
-                        Some((message.id, written(world, from, message)?))
+                        Some((message.id, written(world, message)?))
                     }
                     _ => None,
                 });
@@ -58,7 +58,7 @@ impl SlowLinks {
 }
 
 /// The znode that a proposal creates or sets. Of several entries, the last one counts.
-fn written(world: &World, leader: ServerId, message: &InFlight) -> Option<NodeView> {
+fn written(world: &World, message: &InFlight) -> Option<NodeView> {
     let (Body::Peer(message) | Body::Wire(_, Packet::Frame(message))) = &message.body else {
         return None;
     };
@@ -68,12 +68,12 @@ fn written(world: &World, leader: ServerId, message: &InFlight) -> Option<NodeVi
                 return None;
             };
             match &entry.txn.txn {
-                Txn::Create { path, data, .. } => Some(stored(path, data.as_ref(), 0)),
+                Txn::Create { path, data, .. } => Some(stored(world, path, data.as_ref(), 0)),
                 Txn::SetData {
                     path,
                     data,
                     version,
-                } => Some(stored(path, data.as_ref(), *version)),
+                } => Some(stored(world, path, data.as_ref(), *version)),
                 _ => None,
             }
         }
@@ -82,16 +82,10 @@ fn written(world: &World, leader: ServerId, message: &InFlight) -> Option<NodeVi
                 return None;
             };
             match &command.update {
-                Update::Write(Request::Create { path, data, .. }) => {
-                    Some(stored(path, data.as_ref(), 0))
-                }
-                // Raft's entry has no version, and the leader may have applied it or not.
-                Update::Write(Request::Set { path, data, .. }) => {
-                    let znode = world.server(leader)?.service().tree().get(path)?;
-                    let ahead = i32::from(znode.data() != data.as_ref());
-                    let version = znode.version().wrapping_add(ahead);
-                    Some(stored(path, data.as_ref(), version))
-                }
+                // Raft's entry has no version, and a message shows only the value.
+                Update::Write(
+                    Request::Create { path, data, .. } | Request::Set { path, data, .. },
+                ) => Some(stored(world, path, data.as_ref(), 0)),
                 _ => None,
             }
         }

@@ -190,6 +190,11 @@ impl Param {
         Self::option(name, Type::Flag)
     }
 
+    /// Whether its argument is data that the service stores, and not a name or a number.
+    pub(crate) fn is_value(&self) -> bool {
+        ["VALUE", "TEXT"].contains(&self.name)
+    }
+
     fn usage(&self) -> String {
         let name = self.name;
         let value = match self.kind {
@@ -285,6 +290,19 @@ impl Call {
             Some(Argument::Calls(calls)) => calls,
             _ => &[],
         }
+    }
+
+    /// The values that it and its nested calls name, without their keys.
+    pub(crate) fn values(&self) -> Vec<&str> {
+        let mut values = Vec::new();
+        for (param, argument) in self.signature.params.iter().zip(&self.arguments) {
+            match argument {
+                Some(Argument::Text(text)) if param.is_value() => values.push(text.as_str()),
+                Some(Argument::Calls(calls)) => values.extend(calls.iter().flat_map(Self::values)),
+                _ => {}
+            }
+        }
+        values
     }
 
     /// Its arguments that are texts, such as keys and values.

@@ -186,6 +186,7 @@ pub fn execute(world: &mut World, command: &Command) -> Result<Command, Refused>
         Command::Call { client, call } => super::service::execute(world, *client, call)?,
         Command::Client { client, action } => tell_client(world, *client, action)?,
     }
+    super::values::note(world, &command);
     Ok(command)
 }
 

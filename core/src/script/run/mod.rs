@@ -6,3 +6,4 @@ mod program;
 mod service;
 mod split;
 pub(crate) mod stored;
+mod values;

@@ -21,7 +21,7 @@ use crate::view::coordination::{
     BeliefView, CallEnd, CallView, CardView, CoordinationView, EventView, KnowledgeKind,
     KnowledgeView, MAX_CALLS, NodeView, Selection, Stamp, StatementView, TieView,
 };
-use crate::view::form::hue_of;
+use crate::view::form::hue_in;
 use crate::view::{LeaseKind, TimerView};
 
 /// The most cached nodes, and the most handles, that a card names.
@@ -214,7 +214,7 @@ impl Cell<'_> {
                 }
             }),
             exists: node.is_some(),
-            hue: node.map_or(0, hue),
+            hue: node.map_or(0, |node| hue(self.world, &node.contents)),
             version: node.map_or(0, |node| node.stat.content_generation.cast_signed()),
             session: None,
             is_empty_file: node
@@ -269,7 +269,7 @@ impl Cell<'_> {
             phase: Some(phase),
             statements: vec![self.lease_at_master(id)],
             ties: self.ties(id),
-            calls: calls(client),
+            calls: calls(self.world, client),
             session_key: client.session().map(|session| Digest::of(&session)),
             lock_delay: self.lock_delay(client),
             ..blank
@@ -281,6 +281,7 @@ impl Cell<'_> {
             card.statements.extend(self.cache(client));
             card.inbox.extend(last_event(client));
             card.knowledge = knowledge::lines(
+                self.world,
                 self.database,
                 client,
                 self.obstacle(client),
@@ -510,7 +511,7 @@ impl Cell<'_> {
                 statement("cache", Tone::Bad, text + " ✗\u{a0}old")
             } else {
                 StatementView {
-                    hue: cached.node.as_deref().map_or(0, hue),
+                    hue: (cached.node.as_ref()).map_or(0, |node| hue(self.world, &node.contents)),
                     ..statement("cache", Tone::Plain, text)
                 }
             });
@@ -547,23 +548,23 @@ fn numbers(node: &Node) -> StatementView {
     }
 }
 
-fn hue(node: &Node) -> u8 {
-    chip(&node.contents, node.stat.content_generation).map_or(0, |(_, hue)| hue)
+fn hue(world: &World, contents: &Contents) -> u8 {
+    chip(world, contents).map_or(0, |(_, hue)| hue)
 }
 
-/// A file's contents in one generation, with their hue.
-pub(super) fn chip(contents: &Contents, generation: u64) -> Option<(String, u8)> {
-    let hue = hue_of(contents.text.as_bytes(), generation.saturating_sub(1));
+/// A file's contents, with their hue.
+pub(super) fn chip(world: &World, contents: &Contents) -> Option<(String, u8)> {
+    let hue = hue_in(world, contents.text.as_bytes());
     (!contents.text.is_empty()).then(|| (contents.to_string(), hue))
 }
 
 /// The client's latest reads and writes that have succeeded, or that a sequencer has stopped. Its other operations show in its ties.
-fn calls(client: &Client) -> Vec<CallView> {
+fn calls(world: &World, client: &Client) -> Vec<CallView> {
     let older = client.records().count().saturating_sub(MAX_CALLS);
     let calls = client.records().skip(older).filter_map(|record| {
         let (verb, value) = match &record.operation.verb {
             Verb::Read(_) => ("read", None),
-            Verb::Call(Action::Write { contents, .. }) => ("write", Some(contents.to_string())),
+            Verb::Call(Action::Write { contents, .. }) => ("write", Some(contents)),
             _ => return None,
         };
         let end = match &record.answer {
@@ -581,7 +582,8 @@ fn calls(client: &Client) -> Vec<CallView> {
             path: record.operation.path.to_string(),
             verb,
             is_write: value.is_some(),
-            value,
+            value: value.map(ToString::to_string),
+            hue: value.map_or(0, |contents| hue(world, contents)),
             version: None,
             number: record.number,
             invoked: record.invoked,

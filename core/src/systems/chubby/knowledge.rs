@@ -5,6 +5,7 @@ use super::cards::chip;
 use super::client::{Client, Phase, Record};
 use super::database::Database;
 use super::language::{Aspect, SequencerName, Verb};
+use crate::sim::World;
 use crate::view::KnowledgeKind::{Current, Event, Holds, Refused, Waits};
 use crate::view::coordination::knowledge::MAX_KNOWN;
 use crate::view::{EventView, KnowledgeView};
@@ -45,12 +46,13 @@ pub(super) fn refused_sequencer(client: &Client) -> Option<&Sequencer> {
     }
 }
 
-fn contents(node: &Node) -> Option<(String, u8)> {
-    chip(&node.contents, node.stat.content_generation)
-}
-
 /// What has come of the client's last operation. Its cache has a line of its own.
-fn outcome(database: &Database, client: &Client, record: &Record) -> Option<KnowledgeView> {
+fn outcome(
+    world: &World,
+    database: &Database,
+    client: &Client,
+    record: &Record,
+) -> Option<KnowledgeView> {
     let path = &record.operation.path;
     if let Some(own) = refused_sequencer(client)
         && let Some(lock) = database.node(&own.path)
@@ -69,14 +71,11 @@ fn outcome(database: &Database, client: &Client, record: &Record) -> Option<Know
         (_, Err(_)) => {
             return Some(Refused.about(path, format!("got {} for {path}", record.result()?)));
         }
-        (Verb::Call(Action::Write { contents, .. }), Ok(response)) => match response {
-            Response::Written { generation } => ("wrote", chip(contents, *generation)),
-            _ => ("wrote", chip(contents, 1)),
-        },
+        (Verb::Call(Action::Write { contents, .. }), Ok(_)) => ("wrote", chip(world, contents)),
         (Verb::Read(Aspect::Contents), Ok(Response::Node(node)))
             if !is_dropped && client.cache().all(|(cached, _)| cached != path) =>
         {
-            ("last read", contents(node))
+            ("last read", chip(world, &node.contents))
         }
         _ => return None,
     };
@@ -88,6 +87,7 @@ fn outcome(database: &Database, client: &Client, record: &Record) -> Option<Know
 }
 
 pub(super) fn lines(
+    world: &World,
     database: &Database,
     client: &Client,
     wait: Option<KnowledgeView>,
@@ -107,7 +107,12 @@ pub(super) fn lines(
         Current
             .unless_stale(is_stale(database, path, cached.node.as_deref()))
             .about(path, text)
-            .quoting(cached.node.as_deref().and_then(contents))
+            .quoting(
+                cached
+                    .node
+                    .as_deref()
+                    .and_then(|node| chip(world, &node.contents)),
+            )
     });
     let told = event.map(|event| {
         (
@@ -135,7 +140,7 @@ pub(super) fn lines(
             .take_if(|(time, _)| last.is_none_or(|(_, answer)| answer.at < *time))
             .map(|(_, line)| line),
     );
-    lines.extend(last.and_then(|(record, _)| outcome(database, client, record)));
+    lines.extend(last.and_then(|(record, _)| outcome(world, database, client, record)));
     lines.extend(copies.chain(notice.map(|(_, line)| line)));
     lines
 }

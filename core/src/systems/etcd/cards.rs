@@ -17,7 +17,7 @@ use crate::sim::{Body, World};
 use crate::sorted::SortedMap;
 use crate::sorting::SharedSort;
 use crate::view::coordination::{MAX_CALLS, Selection, Stamp};
-use crate::view::form::hue_of;
+use crate::view::form::hue_in;
 use crate::view::{
     CallEnd, CallView, CardView, ClientWatchView, CoordinationView, EventView, NodeView,
     SessionStatus, StatementView, WatchStatus,
@@ -175,7 +175,7 @@ fn key(world: &World, store: &Store, owners: &Owners, pair: &KeyValue) -> NodeVi
         session: None,
         is_empty_file: false,
         hue: if has_value {
-            hue(&pair.value, pair.version)
+            hue_in(world, &pair.value)
         } else {
             0
         },
@@ -195,7 +195,11 @@ fn card(world: &World, store: &Store, owners: &Owners, id: ClientId, client: &Cl
         None => SessionStatus::Unopened,
     };
     let older = client.records().count().saturating_sub(MAX_CALLS);
-    card.calls = client.records().skip(older).filter_map(call).collect();
+    card.calls = client
+        .records()
+        .skip(older)
+        .filter_map(|record| call(world, record))
+        .collect();
     if card.status().has_ended() {
         return card;
     }
@@ -219,7 +223,7 @@ fn card(world: &World, store: &Store, owners: &Owners, id: ClientId, client: &Cl
         (_, Some((_, lock))) if lock.proposal.is_some() => Some("the leadership".to_owned()),
         (_, lock) => lock.map(|_| "the lock".to_owned()),
     };
-    knowledge::fill(store, owners, client, &mut card);
+    knowledge::fill(world, store, owners, client, &mut card);
     card
 }
 
@@ -257,7 +261,7 @@ fn watches(world: &World, id: ClientId, client: &Client, card: &CardView) -> Vec
 }
 
 /// The one key that a read from a server's own copy has returned.
-fn found(record: &Record) -> Option<NodeView> {
+fn found(world: &World, record: &Record) -> Option<NodeView> {
     let (Operation::Request(Request::Range(range)), (_, Ok(Answer::Reply(reply)))) =
         (&record.operation, record.answer.as_ref()?)
     else {
@@ -272,23 +276,19 @@ fn found(record: &Record) -> Option<NodeView> {
     Some(NodeView {
         value: Some(quoted(&pair.value)),
         exists: true,
-        hue: hue(&pair.value, pair.version),
+        hue: hue_in(world, &pair.value),
         version: pair.version,
         ..NodeView::absent(pair.key.to_string())
     })
 }
 
-pub(super) fn hue(value: &Bytes, version: i64) -> u8 {
-    hue_of(value, (version - 1).unsigned_abs())
-}
-
-fn call(record: &Record) -> Option<CallView> {
+fn call(world: &World, record: &Record) -> Option<CallView> {
     let (verb, value) = match &record.operation {
         Operation::Request(Request::Range(_)) => ("get", None),
         Operation::Request(Request::Delete(_)) => ("del", None),
         Operation::Request(Request::Txn(_)) => ("txn", None),
         Operation::Request(Request::Put(put)) | Operation::Fenced { put, .. } => {
-            ("put", (!put.ignore_value).then(|| quoted(&put.value)))
+            ("put", (!put.ignore_value).then_some(&put.value))
         }
         _ => return None,
     };
@@ -309,12 +309,13 @@ fn call(record: &Record) -> Option<CallView> {
         path: key.to_string(),
         verb,
         is_write,
-        value,
+        value: value.map(quoted),
+        hue: value.map_or(0, |value| hue_in(world, value)),
         version: None,
         number: record.number,
         invoked: record.invoked,
         is_sync: false,
-        result: found(record),
+        result: found(world, record),
         stamp: match &record.answer {
             Some((_, Ok(Answer::Reply(reply)))) => {
                 Some(Stamp::global(reply.revision.unsigned_abs()))

@@ -4,16 +4,18 @@ use super::api::{
     Bytes, KeyRange, KeyValue, Op, Put, Range, Relation, Reply, Request, Response, Revision,
     Target, Txn,
 };
-use super::cards::{Owners, ahead, hue};
+use super::cards::{Owners, ahead};
 use super::client::{Answer, Client, Failure, Lock};
 use super::history::quoted;
 use super::language::Operation;
 use super::revisions::{has_failed, shortened};
 use super::state_line::locks::standing;
 use super::store::Store;
+use crate::sim::World;
 use crate::sorting::SharedSort;
 use crate::view::KnowledgeKind::{Current, Event, Holds, Refused, Stale, Waits};
 use crate::view::coordination::knowledge::{MAX_BELIEFS, MAX_KNOWN, conflict, has, queued, sees};
+use crate::view::form::hue_in;
 use crate::view::standing::RecipeStanding;
 use crate::view::{BeliefView, CardView, KnowledgeView};
 
@@ -41,7 +43,13 @@ impl Claim<'_> {
 
 type Learned<'a> = (KeyRange, Claim<'a>);
 
-pub(super) fn fill(store: &Store, owners: &Owners, client: &Client, card: &mut CardView) {
+pub(super) fn fill(
+    world: &World,
+    store: &Store,
+    owners: &Owners,
+    client: &Client,
+    card: &mut CardView,
+) {
     let mut lines: Vec<_> = client
         .locks()
         .map(|(name, lock)| of_lock(store, owners, name, lock))
@@ -64,7 +72,7 @@ pub(super) fn fill(store: &Store, owners: &Owners, client: &Client, card: &mut C
     }));
     let mut news = Vec::new();
     for (revision, (keys, claim)) in latest(client) {
-        let line = line(store, revision, &keys, claim);
+        let line = line(world, store, revision, &keys, claim);
         if news.len() < MAX_BELIEFS {
             card.beliefs
                 .push(belief(claim.text(&shortened(&keys.label())), &line));
@@ -122,7 +130,13 @@ fn of_lock(store: &Store, owners: &Owners, name: &Bytes, lock: &Lock) -> Knowled
     kind.about(name, text)
 }
 
-fn line(store: &Store, revision: Revision, keys: &KeyRange, claim: Claim<'_>) -> KnowledgeView {
+fn line(
+    world: &World,
+    store: &Store,
+    revision: Revision,
+    keys: &KeyRange,
+    claim: Claim<'_>,
+) -> KnowledgeView {
     let (label, stored) = (shortened(&keys.label()), store.get(&keys.key));
     let (text, holds) = match claim {
         Claim::Missing => (format!("saw that {label} does not exist"), stored.is_none()),
@@ -142,11 +156,7 @@ fn line(store: &Store, revision: Revision, keys: &KeyRange, claim: Claim<'_>) ->
         .unless_stale(!holds && store.revision() >= revision)
         .about(&keys.label(), text)
         .quoting(match claim {
-            Claim::Value(value, version) => {
-                let version = version.or(stored.filter(|_| holds).map(|pair| pair.version));
-                let hue = version.map_or(0, |version| hue(value, version));
-                Some((quoted(value), hue))
-            }
+            Claim::Value(value, _) => Some((quoted(value), hue_in(world, value))),
             _ => None,
         })
 }

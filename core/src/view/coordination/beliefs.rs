@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use super::BeliefView;
 use super::knowledge::MAX_BELIEFS;
-use super::nodes::{hue, quoted};
+use super::nodes::quoted;
 use crate::client::Client;
 use crate::client::recipes::{Kind, Running};
 use crate::sim::{ClientNode, World};
 use crate::sorting::SharedSort;
 use crate::time::Time;
-use crate::view::form::hue_of;
+use crate::view::form::hue_in;
 use crate::view::standing::RecipeStanding;
 use crate::view::state::is_exclusive;
 use crate::zookeeper::{
@@ -69,9 +69,11 @@ impl Claim<'_> {
     }
 
     /// The hue of the znode, if the claim is its present value.
-    fn hue(self, tree: &DataTree, path: &str) -> u8 {
+    fn hue(self, world: &World, tree: &DataTree, path: &str) -> u8 {
         match (self, tree.get(path)) {
-            (Self::Value(data), Some(znode)) if znode.data() == Some(data) => hue(znode),
+            (Self::Value(data), Some(znode)) if znode.data() == Some(data) => {
+                hue_in(world, data.bytes())
+            }
             _ => 0,
         }
     }
@@ -118,14 +120,14 @@ pub(super) fn beliefs(
     beliefs.extend(agreements.flat_map(Running::found).map(|value| BeliefView {
         text: format!("the decision is {}", quoted(&Data::from(&*value))),
         stale: false,
-        hue: hue_of(value.as_bytes(), 0),
+        hue: hue_in(world, value.as_bytes()),
         is_refusal: false,
     }));
     let latest = latest_claims(client).into_iter();
     beliefs.extend(latest.map(|(path, claim, zxid)| BeliefView {
         text: claim.text(path),
         stale: claim.is_stale(service, path, zxid),
-        hue: tree_since(service, zxid).map_or(0, |tree| claim.hue(tree, path)),
+        hue: tree_since(service, zxid).map_or(0, |tree| claim.hue(world, tree, path)),
         is_refusal: false,
     }));
     beliefs.extend(refusal(client).map(|(verb, code)| BeliefView {

@@ -112,7 +112,7 @@ pub(super) fn card(
         session: session_status(world, id),
         inbox: inbox.collect(),
         omitted_events: client.notices().nth(older).map_or(0, |it| it.number - 1),
-        calls: calls(client),
+        calls: calls(world, client),
         ..CardView::blank(world, id, status(node))
     };
     if status(node) == ClientStatus::Expired {

@@ -226,7 +226,7 @@ fn copy_on(world: &World, server: ServerId, path: &str) -> Option<NodeView> {
     let znode = world.server(server)?.service().tree().get(path);
     Some(znode.map_or_else(
         || NodeView::absent(path.to_owned()),
-        |znode| nodes::stored(path, znode.data(), znode.version()),
+        |znode| nodes::stored(world, path, znode.data(), znode.version()),
     ))
 }
 

@@ -2,7 +2,7 @@
 
 use super::beliefs::{Claim, Learned, answers, is_below, is_changing};
 use super::knowledge::{KnowledgeKind, KnowledgeView, MAX_KNOWN, conflict, has, sees};
-use super::nodes::{hue_at, short};
+use super::nodes::short;
 use super::quoted;
 use crate::client::Client;
 use crate::client::recipes::Kind;
@@ -10,6 +10,7 @@ use crate::ids::ClientId;
 use crate::sim::World;
 use crate::sorting::SharedSort;
 use crate::time::Time;
+use crate::view::form::hue_in;
 use crate::zookeeper::{ErrorCode, EventKind, Request, Response, Service};
 
 /// The newest first.
@@ -22,7 +23,7 @@ pub(super) fn lines(
     // An event precedes an answer of the same instant.
     let mut lines = Vec::from_iter(last_event(client));
     for learned in latest(client) {
-        let line = line(client, &learned, service);
+        let line = line(world, client, &learned, service);
         // A client's own write is committed before it is answered.
         if line.kind != KnowledgeKind::Stale || !is_changing(client, learned.path) {
             lines.push((learned.time, line));
@@ -90,7 +91,12 @@ fn is_left_to_recipe(client: &Client, request: &Request, path: &str) -> bool {
     })
 }
 
-fn line(client: &Client, learned: &Learned<'_>, service: Option<&Service>) -> KnowledgeView {
+fn line(
+    world: &World,
+    client: &Client,
+    learned: &Learned<'_>,
+    service: Option<&Service>,
+) -> KnowledgeView {
     let path = short(learned.path);
     let deed = |verb| KnowledgeKind::Current.about(&learned.path, format!("{verb} {path}"));
     let (claim, text) = match (learned.request, learned.claim) {
@@ -118,16 +124,16 @@ fn line(client: &Client, learned: &Learned<'_>, service: Option<&Service>) -> Kn
         .unless_stale(is_stale)
         .about(&learned.path, text)
         .quoting(match claim {
-            Claim::Versioned(data, version) => Some((quoted(data), hue_at(data, version))),
+            Claim::Versioned(data, _) => Some((quoted(data), hue_in(world, data.bytes()))),
             _ => None,
         })
 }
 
 /// The hue of a quoted value that a recipe keeps, from the answer that has brought it.
-pub(super) fn hue_of_kept(client: &Client, value: &str) -> u8 {
+pub(super) fn hue_of_kept(world: &World, client: &Client, value: &str) -> u8 {
     let mut answers = answers(client).into_iter().rev();
     let hue = answers.find_map(|learned| match learned.claim {
-        Claim::Value(data) if quoted(data) == value => Some(hue_at(data, learned.version?)),
+        Claim::Value(data) if quoted(data) == value => Some(hue_in(world, data.bytes())),
         _ => None,
     });
     hue.unwrap_or(0)

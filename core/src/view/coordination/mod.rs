@@ -91,7 +91,7 @@ pub struct NodeView {
     /// Whether `value` only says that a file is empty.
     #[serde(skip)]
     pub is_empty_file: bool,
-    /// The hue of its value, which changes with every write, or 0.
+    /// The hue of its value, which that value has throughout the run, or 0.
     #[serde(skip)]
     pub hue: u8,
     /// How often its value has been written, in its service's count.
@@ -208,6 +208,8 @@ pub struct CallView {
     pub end: Option<(Time, CallEnd)>,
     pub(crate) stamp: Option<Stamp>,
     pub(crate) is_sync: bool,
+    /// The hue of `value`.
+    pub(crate) hue: u8,
     /// The node as the answer shows it.
     pub(crate) result: Option<NodeView>,
 }

@@ -9,7 +9,7 @@ use crate::ids::{ClientId, SessionId};
 use crate::scene::Tone;
 use crate::sim::World;
 use crate::sorting::SharedSort;
-use crate::view::form::hue_of;
+use crate::view::form::hue_in;
 use crate::view::state::is_exclusive;
 use crate::view::tree::shown;
 use crate::zookeeper::{Data, DataTree, Version, Znode, path};
@@ -90,11 +90,16 @@ impl NodeView {
 }
 
 /// A znode of which only the data and the version are known.
-pub(in crate::view) fn stored(path: &str, data: Option<&Data>, version: Version) -> NodeView {
+pub(in crate::view) fn stored(
+    world: &World,
+    path: &str,
+    data: Option<&Data>,
+    version: Version,
+) -> NodeView {
     NodeView {
         value: data.map(quoted),
         exists: true,
-        hue: data.map_or(0, |data| hue_at(data, version)),
+        hue: hue(world, data),
         version: version.into(),
         ..NodeView::absent(path.to_owned())
     }
@@ -144,7 +149,7 @@ fn node(
     NodeView {
         session,
         is_empty_file: false,
-        hue: znode.map_or(0, hue),
+        hue: hue(world, znode.and_then(Znode::data)),
         version: znode.map_or(0, |znode| znode.version().into()),
         path: path.to_owned(),
         value: znode.and_then(Znode::data).map(quoted),
@@ -176,12 +181,8 @@ fn is_decision(world: &World, tree: &DataTree, path: &str) -> bool {
     is_learned && first().is_some_and(|number| sequence_number(path) == Some(number))
 }
 
-pub(super) fn hue(znode: &Znode) -> u8 {
-    znode.data().map_or(0, |data| hue_at(data, znode.version()))
-}
-
-pub(super) fn hue_at(data: &Data, version: Version) -> u8 {
-    hue_of(data.bytes(), version.unsigned_abs().into())
+fn hue(world: &World, data: Option<&Data>) -> u8 {
+    data.map_or(0, |data| hue_in(world, data.bytes()))
 }
 
 /// A path or a name without the leading zeros of its sequence number: `/q/job-…02`.

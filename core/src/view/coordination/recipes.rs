@@ -157,7 +157,7 @@ fn line(
         let clients = world.clients().map(|(id, _)| id);
         (line.members).extend(clients.filter(|id| names.contains(&id.to_string())));
     } else if matches!(kind, Current | Stale) {
-        line.value = last.map(|value| (value.clone(), hue_of_kept(client, &value)));
+        line.value = last.map(|value| (value.clone(), hue_of_kept(world, client, &value)));
     }
     Some(line)
 }

@@ -6,10 +6,11 @@ use crate::client::recipes::{Kind, Progress};
 use crate::client::{Client, Operation};
 use crate::sim::World;
 use crate::time::Time;
+use crate::view::form::hue_in;
 use crate::zookeeper::{ErrorCode, Request, Response, path};
 
 /// The client's latest requests. Of a recipe's steps, only those on a child of its znode are worth an arrow: a lost race, a job or a proposal.
-pub(super) fn calls(client: &Client) -> Vec<CallView> {
+pub(super) fn calls(world: &World, client: &Client) -> Vec<CallView> {
     let older = client.operations().count().saturating_sub(MAX_CALLS);
     let mut calls = Vec::new();
     for operation in client.operations().skip(older) {
@@ -17,7 +18,7 @@ pub(super) fn calls(client: &Client) -> Vec<CallView> {
             Some(Request::Multi(parts) | Request::MultiRead(parts)) => &parts[..],
             single => single.as_slice(),
         };
-        calls.extend(parts.iter().filter_map(|part| call(operation, part)));
+        calls.extend(parts.iter().filter_map(|part| call(world, operation, part)));
     }
     calls.retain(|call| {
         let is_refused = matches!(call.end, Some((_, CallEnd::Refused)));
@@ -31,7 +32,7 @@ pub(super) fn calls(client: &Client) -> Vec<CallView> {
     calls
 }
 
-fn call(operation: &Operation, request: &Request) -> Option<CallView> {
+fn call(world: &World, operation: &Operation, request: &Request) -> Option<CallView> {
     let is_write = request.is_write() || matches!(request, Request::Check { .. });
     let path = match &operation.answer {
         Some((_, Ok(Response::Created { path, .. }))) => path,
@@ -45,14 +46,16 @@ fn call(operation: &Operation, request: &Request) -> Option<CallView> {
         Some(code) if is_write || code != ErrorCode::NoNode => CallEnd::Refused,
         _ => CallEnd::Done,
     };
+    let data = match request {
+        Request::Create { data, .. } | Request::Set { data, .. } => data.as_ref(),
+        _ => None,
+    };
     Some(CallView {
         path: path.to_string(),
         verb: request.verb(),
         is_write,
-        value: match request {
-            Request::Create { data, .. } | Request::Set { data, .. } => data.as_ref().map(quoted),
-            _ => None,
-        },
+        value: data.map(quoted),
+        hue: data.map_or(0, |data| hue_in(world, data.bytes())),
         version: request.demanded_version().map(i64::from),
         number: operation.number,
         invoked: operation.invoked,
@@ -60,7 +63,7 @@ fn call(operation: &Operation, request: &Request) -> Option<CallView> {
         result: match (request, operation.answer.as_ref().map(|(_, reply)| reply)) {
             (_, Some(Ok(Response::Data { data, stat })))
             | (Request::Set { data, .. }, Some(Ok(Response::Stat(stat)))) => {
-                Some(stored(path, data.as_ref(), stat.version))
+                Some(stored(world, path, data.as_ref(), stat.version))
             }
             (_, Some(Err(ErrorCode::NoNode))) => Some(NodeView::absent(path.to_string())),
             _ => None,

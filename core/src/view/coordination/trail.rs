@@ -390,14 +390,14 @@ impl Trail {
         if writes.count() < 2 - usize::from(call.is_write) {
             return self.add(card.id, node, way, words, time);
         }
-        let neutral = call.value.clone().map(|value| (value, 0));
+        let asked = call.value.clone().map(|value| (value, call.hue));
         self.arrows.push(Arrow {
             client: card.id,
             node,
             way,
             words: words.to_owned(),
             ordinal: "",
-            value: call.result.as_ref().and_then(NodeView::chip).or(neutral),
+            value: call.result.as_ref().and_then(NodeView::chip).or(asked),
             time,
         });
         // A card lists only its latest calls, so the number is known only if an earlier call is among them.
@@ -500,10 +500,8 @@ impl Trail {
                     last.end.map(|(time, _)| time),
                 );
                 self.add(writer.id, Some(place), Way::Write, &words, time);
-                let values = skipped.iter().rev().filter_map(|call| call.value.clone());
-                let struck = values
-                    .zip(0..3)
-                    .map(|(value, turn)| (value, (node.hue + turn) % 5 + 1, "replaced"));
+                let replaced = |call: &&CallView| Some((call.value.clone()?, call.hue, "replaced"));
+                let struck = skipped.iter().rev().filter_map(replaced).take(3);
                 self.nodes[place].struck.splice(..0, struck);
             }
         }

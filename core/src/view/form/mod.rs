@@ -21,7 +21,7 @@ pub(crate) use chronicle::{Chronicle, Source};
 pub use chronicle::{Entry, Happening, Held, silence_of};
 pub use endings::{Ending, endings_of};
 pub use hues::Hues;
-pub(crate) use hues::hue_of;
+pub(crate) use hues::hue_in;
 #[doc(hidden)]
 pub use standing::all as standings_of;
 
