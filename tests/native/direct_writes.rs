@@ -121,7 +121,7 @@ fn requests_without_a_majority_wait_in_two_logs_and_are_committed_when_a_server_
     act(&mut player, "request S1; request S1; request S1");
     assert_told(
         &player,
-        "You asked S1 for x = 1 to x = 3. They leave with the next heartbeat.",
+        "You asked S1 to write x = 1 to x = 3. S1 will send them to the other servers with its next heartbeat.",
     );
     act(
         &mut player,
@@ -226,7 +226,7 @@ fn without_the_split_a_request_goes_to_the_first_leader() {
     assert_eq!(player.undo(1).unwrap(), [""; 0]);
     assert_told(
         &player,
-        "You asked S1 for x = 1 and y = 5. They are committed",
+        "You asked S1 to write x = 1 and y = 5. They are committed",
     );
 }
 
@@ -371,7 +371,10 @@ fn a_request_is_told_by_the_key_and_value_that_it_names() {
         let mut player = after(protocol, "request leader y=5");
         assert!(state_line(player.world()).contains("has appended y = 5 as"));
         act(&mut player, "request leader; request leader y = 5; wait 1s");
-        assert_told(&player, "for y = 5, x = 2 and y = 5. They are committed");
+        assert_told(
+            &player,
+            "to write y = 5, x = 2 and y = 5. They are committed",
+        );
         assert_eq!(holders(&player, "y = 5").len(), 5, "{protocol}");
         assert!(path(&player, 3).about.znode.unwrap().ends_with('y'));
         // The same value again is another write, with its own fate.

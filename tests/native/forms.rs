@@ -1,8 +1,9 @@
 //! Every documented command runs on a cluster, with each of its options and alternatives.
 
-use quorumscope_core::script::{FORMS, Group, Names, execute, parse_command_with};
+use quorumscope_core::script::{Command, FORMS, Group, Names, execute, parse_command_with};
 use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
+use quorumscope_core::view::imperative_of;
 
 use crate::play::play;
 
@@ -111,9 +112,12 @@ fn run(world: &mut World, line: &str, first: usize) -> Result<(), String> {
     let line = filled(line, world, first);
     let names = Names::for_grammar(world.settings().protocol);
     let command = parse_command_with(&line, &names).map_err(|error| format!("{line}: {error}"))?;
-    execute(world, &command)
-        .map(drop)
-        .map_err(|error| format!("{line}: {error}"))
+    let done = execute(world, &command).map_err(|error| format!("{line}: {error}"))?;
+    // Only a real program's commands and those of a comparison are quoted in the language.
+    let words = imperative_of(&done);
+    let may_be_quoted = matches!(done, Command::Program { .. } | Command::OfRun { .. });
+    assert!(may_be_quoted || !words.contains('`'), "{line}: {words}");
+    Ok(())
 }
 
 #[test]

@@ -51,5 +51,6 @@ mod variants;
 mod verdicts;
 mod view_page;
 mod web_layers;
+mod wording;
 
 use quorumscope_sample as sample;

@@ -50,7 +50,7 @@ fn each_snap_and_trunc_has_its_own_reason() {
         ),
         (
             "protocol zab; servers 3; set committed-log 1; set snapshots-kept 1; until S3 leader; wait 200ms; request S3; wait 200ms; crash S1; request S3; request S3; request S3; wait 200ms; snapshot S3; wait 200ms; request S3; wait 200ms; snapshot S3; wait 200ms; restart S1; until S1 serving",
-            "its log on disk does not connect the two",
+            "its log on disk does not fill the gap",
         ),
         (
             "protocol zab; servers 3; set committed-log 1; until S3 leader; wait 200ms; request S3; wait 200ms; request S3; crash S3; until leader; request leader; request leader; wait 200ms; restart S3; until S3 serving",

@@ -150,7 +150,7 @@ impl Diagnosis {
             Finding::Act(act) => Some(format!("{actor} {act}")),
             Finding::Requested {
                 server, assignment, ..
-            } => Some(format!("{actor} asked {server} for {assignment}")),
+            } => Some(super::deed::Deed::writing(server, assignment).told_of(actor)),
             _ => None,
         }
     }

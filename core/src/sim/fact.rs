@@ -66,7 +66,7 @@ explain_by!(Fact, explain);
 
 /// What happened in the world around the servers: what the reader did, and what became of messages.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[allow(missing_docs)] // the sentence of each variant, below, says what it is
+#[allow(missing_docs)] // the sentence of each variant, below or in `deed.rs`, says what it is
 pub enum WorldFact {
     Started {
         servers: u16,
@@ -240,21 +240,9 @@ impl Death {
     }
 }
 
-/// `S1`, `client A`.
-fn named(end: Endpoint) -> String {
-    match end {
-        Endpoint::Server(server) => server.to_string(),
-        Endpoint::Client(client) => format!("client {client}"),
-    }
-}
-
 /// What a message carried, with the space before it.
 pub(crate) fn laden(cargo: Option<&String>) -> String {
     cargo.map_or_else(String::new, |it| format!(" {it}"))
-}
-
-fn arrow(both: bool) -> &'static str {
-    if both { "—" } else { "→" }
 }
 
 impl WorldFact {
@@ -277,121 +265,14 @@ impl WorldFact {
             _ => None,
         }
     }
+}
 
-    /// A whole sentence, in which `actor` is the subject of an act. Without an actor, an act begins with its verb.
-    #[expect(clippy::too_many_lines, reason = "a sentence for each fact")]
-    pub(crate) fn told_of(&self, actor: Option<&str>) -> String {
-        let actor = actor.map_or_else(String::new, |name| format!("{name} "));
+impl Explain for WorldFact {
+    fn what(&self) -> String {
         match self {
             Self::Started { servers: 1 } => "one server starts with an empty disk".into(),
             Self::Started { servers } => format!("{servers} servers start with empty disks"),
-            Self::Crashed {
-                server,
-                lost_writes: 0,
-            } => format!("{actor}crashed {server}"),
-            Self::Crashed {
-                server,
-                lost_writes: 1,
-            } => format!(
-                "{actor}crashed {server}, and it loses 1 write that was not on its disk yet"
-            ),
-            Self::Crashed {
-                server,
-                lost_writes,
-            } => format!(
-                "{actor}crashed {server}, and it loses {lost_writes} writes that were not on its disk yet"
-            ),
-            Self::Restarted { server } => format!("{actor}restarted {server}"),
             Self::RestartRefused { server, .. } => format!("{server} does not start"),
-            Self::Paused { who } => format!("{actor}paused {}", named(*who)),
-            Self::Resumed { who, .. } => format!("{actor}resumed {}", named(*who)),
-            Self::TimerSet { server, rings_in } if *rings_in == Duration::ZERO => {
-                format!("{actor}made the election timer of {server} run out")
-            }
-            Self::TimerSet { server, rings_in } => {
-                format!("{actor}set the election timer of {server} to {rings_in}")
-            }
-            Self::Wiped { server } => format!("{actor}wiped the disk of {server}"),
-            Self::DiskLatency { server, latency } => {
-                format!("{actor}made the disk of {server} take {latency} for each write")
-            }
-            Self::DiskBandwidth { server, bandwidth } if bandwidth.is_unlimited() => {
-                format!("{actor}removed the speed limit of the disk of {server}")
-            }
-            Self::DiskBandwidth { server, bandwidth } => {
-                format!("{actor}limited the disk of {server} to {bandwidth}")
-            }
-            Self::DiskFull { server, full: true } => format!("{actor}filled the disk of {server}"),
-            Self::DiskFull {
-                server,
-                full: false,
-            } => {
-                format!("{actor}repaired the disk of {server}")
-            }
-            Self::ClockSet { server, ahead_us } => {
-                let off = Duration::from_micros(ahead_us.unsigned_abs());
-                let way = if *ahead_us < 0 { "behind" } else { "ahead" };
-                format!("{actor}set the clock of {server} {off} {way}")
-            }
-            Self::ClockDrifts { server, ppm: 0 } => {
-                format!("{actor}stopped the drift of {server}'s clock")
-            }
-            Self::ClockDrifts { server, ppm } => {
-                format!("{actor}made the clock of {server} drift by {ppm} ppm")
-            }
-            Self::Cut { from, to, both } => format!("{actor}cut {from} {} {to}", arrow(*both)),
-            Self::Healed { from, to, both } => {
-                format!("{actor}healed {from} {} {to}", arrow(*both))
-            }
-            Self::HealedAll => format!("{actor}healed every link"),
-            Self::Isolated { end } => format!("{actor}cut every link of {end}"),
-            Self::Rejoined { end } => format!("{actor}healed every link of {end}"),
-            Self::Partitioned { groups } => {
-                let groups: Vec<String> = groups
-                    .iter()
-                    .map(|group| {
-                        group
-                            .iter()
-                            .map(ToString::to_string)
-                            .collect::<Vec<_>>()
-                            .join(" ")
-                    })
-                    .collect();
-                format!("{actor}cut the network into {}", groups.join(" | "))
-            }
-            Self::LinkChanged {
-                link: Some((from, to)),
-            } => {
-                format!("{actor}changed the link {from} → {to}")
-            }
-            Self::LinkChanged { link: None } => {
-                format!("{actor}changed the network between all servers")
-            }
-            Self::MessageDropped {
-                kind,
-                from,
-                to,
-                cargo,
-                ..
-            } => format!(
-                "{actor}dropped {kind}{} from {from} to {to}",
-                laden(cargo.as_ref())
-            ),
-            Self::MessageHeld { kind, from, to, .. } => {
-                format!("{actor}held {kind} from {from} to {to}")
-            }
-            Self::MessageReleased { kind, from, to, .. } => {
-                format!("{actor}released {kind} from {from} to {to}")
-            }
-            Self::MessageDelayed { message, kind, by } => {
-                format!("{actor}delayed {kind} {message} by {by}")
-            }
-            Self::MessageDoubled { message, kind } => {
-                format!("{actor}duplicated {kind} {message}")
-            }
-            Self::MessageHurried { message, kind } => {
-                format!("{actor}delivered {kind} {message} at once")
-            }
             Self::MessageDied {
                 kind,
                 from,
@@ -402,37 +283,11 @@ impl WorldFact {
                 "{kind}{} from {from} to {to} is lost",
                 laden(cargo.as_ref())
             ),
-            Self::ServerAdded { server } => format!("{actor}added {server} with an empty disk"),
-            Self::Reconfigured { server, to } => {
-                format!("{actor}asked {server} for the configuration {to}")
-            }
-            Self::JointLeft { server } => {
-                format!("{actor}asked {server} to leave the joint configuration")
-            }
-            Self::Requested { who, name } => {
-                format!("{actor}asked {who} to {}", name.replace('-', " "))
-            }
-            Self::ClientStarted { client } => format!("{actor}started client {client}"),
-            Self::ClientKilled { client } => format!("{actor}killed client {client}"),
-            Self::SessionTakenOver { client, from } if client == from => {
-                format!("{actor}started client {client} again with the session that it had")
-            }
-            Self::SessionTakenOver { client, from } => {
-                format!("{actor}started client {client} with the session of client {from}")
-            }
-            Self::ConfigurationWritten { server, to } => {
-                format!("{actor}wrote the configuration {to} into the file of {server}")
-            }
             Self::AskedWhilePaused { client } => {
                 format!("client {client} will do this when it is resumed")
             }
+            _ => (self.deed().expect("every other fact is an act")).told_of("you"),
         }
-    }
-}
-
-impl Explain for WorldFact {
-    fn what(&self) -> String {
-        self.told_of(Some("you"))
     }
 
     fn why(&self) -> Option<String> {

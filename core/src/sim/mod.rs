@@ -10,6 +10,7 @@
 mod catch_up;
 mod clients;
 mod commit;
+pub(crate) mod deed;
 mod diagnosis;
 mod direct;
 mod fact;

@@ -48,8 +48,8 @@ pub(crate) struct Past {
     pub(crate) commit: (u64, u64),
     /// The clients' sessions whose expiry a server has applied. A tree does not show how a session has ended.
     pub(super) expired: Vec<crate::ids::SessionId>,
-    /// The latest sessions that owned a znode when a leader found them silent.
-    pub(crate) silent_owners: std::collections::VecDeque<crate::ids::SessionId>,
+    /// The latest sessions that owned a znode when a leader found them silent, each with its znodes if they are few.
+    pub(crate) silent_owners: std::collections::VecDeque<(crate::ids::SessionId, Arc<[Arc<str>]>)>,
     /// A server that has skipped a client's write, with the numbers of that write and of the write that it applied instead.
     pub(crate) skipped_write: Option<(ServerId, i32, i32)>,
     /// The event of the latest request, and its server before each compaction in that event. A request completes several

@@ -125,7 +125,7 @@ pub use {
     coordination::{remarks, trail},
     kinds::{ClientStatus, EntryKind, RecipeStatus},
     progress::{Progress, progress_of},
-    story::{News, NewsKind},
+    story::{News, NewsKind, words::acts::imperative_of},
     suggest::{abbreviate, complete_suggestions, tried_suggestions},
     tree::is_behind,
 };

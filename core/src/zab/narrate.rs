@@ -174,7 +174,7 @@ fn synchronisation(fact: &ZabFact) -> String {
             Pair(*last)
         ),
         ZabFact::HistoryAcked { by, synced } => format!(
-            "learns that {by} has its history; so far: {}",
+            "learns that {by} now has the leader's history; so far: {}",
             Servers(synced)
         ),
         ZabFact::Established { epoch, .. } => format!("becomes leader of epoch {epoch}"),

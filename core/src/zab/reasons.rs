@@ -103,11 +103,7 @@ pub(super) fn why(fact: &ZabFact) -> Option<String> {
         }
         ZabFact::Established {
             quorum, through, ..
-        } => format!(
-            "a quorum has its history ({}), so everything up to {} is committed",
-            Servers(quorum),
-            Pair(*through)
-        ),
+        } => why_established(quorum, *through),
         ZabFact::StateDiscarded { mode } => {
             format!(
                 "its connection to the leader ended while it was being brought up to date with {mode}"
@@ -193,6 +189,17 @@ fn decided(better: Vote, other: Option<Vote>, decider: Decider) -> String {
     }
 }
 
+fn why_established(quorum: &[crate::ids::ServerId], through: Zxid) -> String {
+    let shared = format!("a quorum ({}) now has the same history", Servers(quorum));
+    // A zxid with the counter 0 names only an epoch, and no transaction.
+    if through.counter() == 0 {
+        shared
+    } else {
+        let last = Pair(through);
+        format!("{shared}, so every transaction up to {last} is committed")
+    }
+}
+
 fn why_sync(learner: crate::ids::ServerId, reason: SyncReason) -> String {
     match reason {
         SyncReason::SameZxid { zxid } => format!("both histories end at {}", Pair(zxid)),
@@ -201,21 +208,23 @@ fn why_sync(learner: crate::ids::ServerId, reason: SyncReason) -> String {
             Pair(last),
             Pair(max)
         ),
-        SyncReason::InCommittedLog { last, min, max } => format!(
-            "{learner}'s history ends at {}, and the leader has {} to {} in memory",
-            Pair(last),
-            Pair(min),
-            Pair(max)
+        SyncReason::InCommittedLog { last, max, .. } if last == max => format!(
+            "{learner}'s history ends at {}, which is also the leader's last committed transaction",
+            Pair(last)
+        ),
+        SyncReason::InCommittedLog { last, .. } => format!(
+            "{learner}'s history ends at {}, and the leader still has every later transaction in memory",
+            Pair(last)
         ),
         SyncReason::InLogOnDisk { last, min } => format!(
-            "{learner}'s history ends at {}, and what the leader has in memory begins at {}, but \
-             its log on disk goes back far enough",
+            "{learner}'s history ends at {}. The leader's memory goes back only to {}, but \
+             its log on disk fills the gap",
             Pair(last),
             Pair(min)
         ),
         SyncReason::TooFarBehind { last, min } => format!(
-            "{learner}'s history ends at {}, the leader has no transaction before {} in memory, and \
-             its log on disk does not connect the two",
+            "{learner}'s history ends at {}. The leader's memory goes back only to {}, and \
+             its log on disk does not fill the gap",
             Pair(last),
             Pair(min)
         ),

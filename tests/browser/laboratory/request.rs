@@ -87,5 +87,5 @@ fn a_link_that_makes_a_request_has_a_step_for_it() {
         <a href="#run" data-quorum="request leader">Ask</a>"##,
     );
     page.eval("document.querySelector('[data-quorum]').click()");
-    page.see(".cues [data-step='0'][title^='S1 is asked for x = 1']");
+    page.see(".cues [data-step='0'][title^='S1 is asked to write x = 1']");
 }

@@ -208,7 +208,7 @@ const TRAPS: &[(&str, &str, &str)] = &[
     ),
     (
         "protocol zab; servers 3; until S3 leader; wait 100ms; cut S3 -> S1; cut S3 S2; wait 20ms",
-        "S2 is cut off from S3 and S1 does not hear S3",
+        "S2 is cut off from S3. S1 does not hear S3",
         "reaches no other server",
     ),
     (
@@ -530,7 +530,7 @@ fn the_story_tells_only_what_has_happened() {
         ),
         (
             "until leader; client A create /e ephemeral; until client A idle; client A kill; wait 2s",
-            "its ephemeral znodes",
+            "its ephemeral znode /e is deleted",
             "ends A's session",
         ),
     ] {
@@ -687,7 +687,7 @@ fn a_removed_zab_server_is_in_no_quorum_and_has_no_vote() {
         .filter(|line| line.time.as_micros() > 1_300_000);
     let quorums: Vec<_> = lines
         .filter_map(|line| line.why)
-        .filter(|why| why.contains("has its history") || why.contains("on disk: a quorum"))
+        .filter(|why| why.contains("now has the same history") || why.contains("on disk: a quorum"))
         .collect();
     assert!(
         quorums.len() > 1

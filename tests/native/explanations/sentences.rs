@@ -277,7 +277,7 @@ fn a_reason_is_what_the_server_has_decided_by() {
         (
             "seed 8; servers 3; until leader; wait 200ms; client A open S2; client A create /e ephemeral; until client \
              A idle; wait 356ms; pause S2; wait 3s; expect client A expired",
-            "no news of its client",
+            "heard nothing from the client",
             "has been silent",
         ),
     ] {

@@ -61,5 +61,8 @@ fn a_vote_that_is_not_counted_is_open_on_the_ring_and_in_the_state_line() {
         Answer::Open
     );
     let line = state_line(player.world());
-    assert!(line.contains("has yet to count 1 of them"), "{line}");
+    assert!(
+        line.contains("S3 has not counted 1 of these votes yet"),
+        "{line}"
+    );
 }

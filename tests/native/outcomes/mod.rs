@@ -176,7 +176,7 @@ fn each_incident_is_told_once_with_its_reason() {
         ),
         (
             "link S1 -> S2 latency 200ms; wait 1ms; link S1 -> S2 normal",
-            "changed the link S1 → S2. It is now slow: a message takes 200 ms.",
+            "changed the link from S1 to S2. It is now slow: a message takes 200 ms.",
         ),
         (
             "until leader; client A; wait 200ms; client A kill; client A open S1; wait 3s",
@@ -329,8 +329,6 @@ fn the_story_names_the_script_before_its_rows_become_episodes() {
     player.run("crash S2").unwrap();
     let rows = player.story(quorumscope_core::explain::Weight::Turn, 2);
     assert_eq!(rows[0].line.text, "the script cut S1 off from S2 and S3");
-    let exact = rows[0].exact.as_deref();
-    assert_eq!(exact, Some("the script cut the network into S1 | S2 S3"));
     assert_eq!(rows[1].line.text, "you crashed S2");
     let episodes = player.episodes_of(rows.clone());
     assert!(episodes.iter().map(|episode| &episode.row).eq(&rows));
@@ -355,10 +353,7 @@ fn a_recap_tells_faults_in_the_words_of_a_figure() {
             "cut S1 -> S2; timeout S4",
             "The link from S1 to S2 is cut. Then S4 times out.",
         ),
-        (
-            "client A open; client A kill",
-            "Client A starts. Then A dies.",
-        ),
+        ("client A open; client A kill", "A starts. Then A dies."),
     ] {
         let mut player = Player::open("seed 3").unwrap();
         run(&mut player, "until S3 leader");

@@ -49,16 +49,19 @@ pub(super) fn differences(stories: &Stories, on: &Callback<Action>) -> Html {
         first,
     } = stories;
     let Some(first) = first else {
-        return html! { <p class="hint">{ "So far, both runs have the same answers and incidents." }</p> };
+        return html! { <p class="hint">{ "So far, both runs have the same writes, answers and incidents." }</p> };
     };
     let cell = |episode: Option<&Episode>| {
         let Some(episode) = episode else {
             return html! { <td class="hint">{ "Nothing so far." }</td> };
         };
         let time = episode.row.line.time;
+        // The row of a direct write tells the act, but the runs differ in what has come of it.
+        let fate = episode.direct_write().and(episode.news());
+        let text = fate.map_or_else(|| sentence(&episode.row.line.text), ToString::to_string);
         html! {
             <td><button type="button" title="Go there" onclick={on.reform(move |_: MouseEvent| Action::Seek(time))}>
-                <time translate="no">{ clock(time) }</time>{ " " }{ coded(&sentence(&episode.row.line.text)) }{ warning(episode) }
+                <time translate="no">{ clock(time) }</time>{ " " }{ coded(&text) }{ warning(episode) }
             </button></td>
         }
     };
@@ -73,19 +76,17 @@ pub(super) fn differences(stories: &Stories, on: &Callback<Action>) -> Html {
                 })
         });
         let other = same.min_by_key(|other| other.request() != Some(request))?;
-        let is_same = (own.outcome, &own.row.line.text) == (other.outcome, &other.row.line.text);
-        (!is_same && own.is_asked)
+        (!own.tells_same(other) && own.is_asked)
             .then(|| html! { <tr>{ cell(Some(own)) }{ cell(Some(other)) }</tr> })
     });
     let answers: Vec<Html> = answers.take(MAX_ROWS).collect();
     // Each column begins at its own time, so an act of both runs could seem to belong to one.
-    let is_consequence = |episode: &&Episode| !episode.is_asked || episode.request().is_some();
     let pair = |nth: usize| {
         [0, 1].map(|side| {
             episodes[side]
                 .iter()
                 .skip(first[side])
-                .filter(is_consequence)
+                .filter(|episode| episode.is_consequence())
                 .nth(nth)
         })
     };

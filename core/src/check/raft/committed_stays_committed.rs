@@ -22,7 +22,7 @@ pub(super) struct CommittedStaysCommitted {
 impl Invariant for CommittedStaysCommitted {
     const PROPERTY: Property = Property {
         name: "committed_stays_committed",
-        title: "Committed stays",
+        title: "Committed entries survive",
         rule: Rule {
             text: "a committed entry is stored on so many servers from then on, whichever of them crash, that nobody can be elected without it",
             source: "Raft §5.3, §5.4",

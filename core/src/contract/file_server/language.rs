@@ -19,7 +19,8 @@ pub(crate) const OPERATIONS: &[Signature] = &[
         &[],
         "Lets the client's oldest held upload travel on.",
         "release-upload",
-    ),
+    )
+    .worded("release its held upload"),
 ];
 
 pub(crate) const CONDITIONS: &[Signature] = &[

@@ -185,7 +185,7 @@ impl Explain for ServerFact {
     fn why(&self) -> Option<String> {
         Some(match self {
             Self::SessionSilent { .. } => {
-                "it has had no news of its client for the whole session timeout".into()
+                "it has heard nothing from the client for the whole session timeout".into()
             }
             Self::Revalidated { is_alive: true, .. } => {
                 "the session is alive, and its client has connected there".into()

@@ -17,6 +17,9 @@ pub struct Signature {
     pub text: &'static str,
     /// An example that begins with the name.
     pub example: &'static str,
+    /// The words for an operation in a sentence: `delete`, for `del`. A positional argument takes the place of its
+    /// parameter's name in these words, or else follows them.
+    pub(crate) wording: &'static str,
     /// Refuses arguments that have the right types but make no sense, alone or together.
     pub(crate) check: fn(&Call) -> Result<(), Mistake>,
 }
@@ -124,6 +127,7 @@ impl Signature {
             params,
             text,
             example,
+            wording: name,
             check: |_| Ok(()),
         }
     }
@@ -131,6 +135,11 @@ impl Signature {
     /// The same row with a check, which the parser runs on every call.
     pub(crate) const fn checked(self, check: fn(&Call) -> Result<(), Mistake>) -> Self {
         Self { check, ..self }
+    }
+
+    /// The same row for an operation whose name is no English verb.
+    pub(crate) const fn worded(self, wording: &'static str) -> Self {
+        Self { wording, ..self }
     }
 
     /// How it is written: `get KEY [END] [--rev NUMBER]`.

@@ -415,19 +415,21 @@ impl World {
     pub(in crate::sim) fn note_expiry(&mut self, server: ServerId, fact: &crate::machine::Fact) {
         /// The story shows far fewer rows than this.
         const REMEMBERED: usize = 256;
+        /// A sentence names so many znodes at most.
+        const MAX_NAMED: usize = 3;
         let crate::machine::Fact::Server(fact) = fact else {
             return;
         };
         if let ServerFact::SessionSilent { session } = fact
             && let Some(leader) = self.server(server)
-            && leader
-                .service()
-                .tree()
-                .ephemerals(*session)
-                .next()
-                .is_some()
+            && let owned = leader.service().tree().ephemerals(*session)
+            && let mut paths = owned.take(MAX_NAMED + 1).cloned().collect::<Vec<_>>()
+            && !paths.is_empty()
         {
-            self.past.silent_owners.push_front(*session);
+            if paths.len() > MAX_NAMED {
+                paths.clear();
+            }
+            self.past.silent_owners.push_front((*session, paths.into()));
             if self.past.silent_owners.len() > REMEMBERED {
                 self.past.silent_owners.pop_back();
             }

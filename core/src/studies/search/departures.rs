@@ -115,7 +115,7 @@ fn of_variant(moment: &Moment, server: ServerId, deviation: &Deviation) -> Depar
         Decision::Overcounts { follower, own, .. } => early_commit(
             Phrase::new("assume", format!("that {follower} has {}", value(own))),
             &value(own),
-            &format!("{follower} has only answered a message without it"),
+            &format!("{follower} has replied only to a message that did not carry {}", value(own)),
         ),
         Decision::StopsScan { older, through } => choice(
             Phrase::new("stop", format!("its commit search at {}", value(older))),

@@ -9,8 +9,8 @@ use crate::gist::FactKind;
 use crate::ids::{Endpoint, ServerId};
 use crate::raft::{Index, RaftFact, Term};
 use crate::sentence::{entries, listed, verb};
+use crate::sim::deed::{Deed, Handling};
 use crate::sim::{DirectWrite, Fact, World, WorldFact};
-use crate::view::story::words::{Wording, acts::link};
 use crate::view::{line_of, sentence};
 
 /// What a server does. Servers that do the same share a step.
@@ -285,10 +285,11 @@ fn pair(first: &Moment, second: &Moment) -> Option<String> {
         (WorldFact::Crashed { server, .. }, WorldFact::Restarted { server: same })
             if server == same =>
         {
-            Some(format!("{server} crashes and restarts"))
+            let (_, (restarts, _)) = second.deed()?.subject()?;
+            Some(format!("{} and {restarts}", first.deed()?.clause()))
         }
-        (WorldFact::HealedAll, WorldFact::Isolated { end }) => {
-            Some(format!("now only {end} is cut off"))
+        (WorldFact::HealedAll, WorldFact::Isolated { .. }) => {
+            Some(format!("now only {}", second.deed()?.clause()))
         }
         _ => None,
     }
@@ -296,17 +297,8 @@ fn pair(first: &Moment, second: &Moment) -> Option<String> {
 
 fn act(moment: &Moment, previous: Option<&Moment>, later: &[Moment]) -> Option<String> {
     let Moment { record, after, .. } = moment;
-    let wording = Wording {
-        is_scripted: true,
-        ..Wording::of_replay(after)
-    };
-    let usual = || match record.fact.gist().kind {
-        FactKind::Act => Some(wording.line(record).text),
-        FactKind::Answer => Some(line_of(record).text),
-        _ => None,
-    };
     let Fact::World(fact) = &record.fact else {
-        return usual();
+        return (record.fact.gist().kind == FactKind::Answer).then(|| line_of(record).text);
     };
     Some(match *fact {
         WorldFact::TimerSet { .. } => return None,
@@ -317,21 +309,13 @@ fn act(moment: &Moment, previous: Option<&Moment>, later: &[Moment]) -> Option<S
             return None;
         }
         _ if let Some(both) = previous.and_then(|previous| pair(previous, moment)) => both,
-        WorldFact::Crashed { server, .. } => format!("{server} crashes"),
-        WorldFact::Restarted { server } => format!("{server} restarts"),
-        WorldFact::Isolated { end } => format!("{end} is cut off"),
-        WorldFact::Cut { from, to, both } => link(&from, &to, both, "is cut"),
-        WorldFact::HealedAll => "the network heals".to_owned(),
-        WorldFact::DiskLatency { server, latency } if latency > after.settings().storage => {
-            format!("{server}'s disk becomes slow")
-        }
-        WorldFact::MessageDelayed { message, .. } => {
+        // The fact has only the message's number, which an account does not show.
+        WorldFact::MessageDelayed { message, by, .. } => {
             let message = after.network().message(message)?;
-            format!(
-                "a message from {} to {} is delayed",
-                message.from, message.to
-            )
+            let name = format!("a message from {} to {}", message.from, message.to);
+            Deed::of_message(Handling::Delay(by), &name).clause()
         }
-        _ => return usual(),
+        _ if let Some(deed) = fact.deed() => deed.clause(),
+        _ => return (fact.gist().kind == FactKind::Act).then(|| fact.what()),
     })
 }

@@ -20,7 +20,7 @@ const SIGN: Param = Param::required("SIGN", Type::Choice(&["=", "<=", ">="]));
 
 #[rustfmt::skip]
 pub(super) static OPERATIONS: &[Signature] = &[
-    Signature::new("lookup", &[KEY], "Finds the server that owns the key.", "lookup apple").checked(check_lengths),
+    Signature::new("lookup", &[KEY], "Finds the server that owns the key.", "lookup apple").worded("look up").checked(check_lengths),
     Signature::new("put", &[KEY, VALUE], "Stores a value on the owner of the key.", "put apple red").checked(check_lengths),
     Signature::new("get", &[KEY], "Reads the value from the owner of the key.", "get apple").checked(check_lengths),
 ];

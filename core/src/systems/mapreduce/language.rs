@@ -21,7 +21,7 @@ pub(super) const OPERATIONS: &[Signature] = &[
         &[Param::optional("TEXT", Type::Text), Param::option("--maps", Type::Integer), Param::option("--reduces", Type::Integer)],
         "Counts the words of a text, with 6 maps and 2 reduces unless it says otherwise.",
         "count \"to be or not to be\" --maps 3",
-    ).checked(check_job),
+    ).worded("count the words").checked(check_job),
 ];
 
 #[rustfmt::skip]

@@ -20,9 +20,9 @@ const OUTCOME: Param = Param::required(
 
 #[rustfmt::skip]
 pub(super) const OPERATIONS: &[Signature] = &[
-    Signature::new("deposit", &[ACCOUNT, AMOUNT, TAKES, REPEAT], "Adds to an account, and returns its balance.", "deposit alice 10").checked(check_amount),
-    Signature::new("set", &[ACCOUNT, AMOUNT, TAKES, REPEAT], "Replaces the balance of an account.", "set alice 50 --at-least-once").checked(check_amount),
-    Signature::new("balance", &[ACCOUNT, TAKES, REPEAT], "Returns the balance of an account.", "balance alice --takes 300ms"),
+    Signature::new("deposit", &[ACCOUNT, AMOUNT, TAKES, REPEAT], "Adds to an account, and returns its balance.", "deposit alice 10").worded("deposit AMOUNT for ACCOUNT").checked(check_amount),
+    Signature::new("set", &[ACCOUNT, AMOUNT, TAKES, REPEAT], "Replaces the balance of an account.", "set alice 50 --at-least-once").worded("set the balance of ACCOUNT to AMOUNT").checked(check_amount),
+    Signature::new("balance", &[ACCOUNT, TAKES, REPEAT], "Returns the balance of an account.", "balance alice --takes 300ms").worded("read the balance of"),
 ];
 
 #[rustfmt::skip]

@@ -1,6 +1,6 @@
 //! What the picture of the clients adds to the state line. `tests/native/claims` checks each kind of remark.
 
-use super::{CardView, CoordinationView, NodeView, SessionStatus, WatchStatus};
+use super::{CallEnd, CardView, CoordinationView, NodeView, SessionStatus, WatchStatus};
 use crate::ids::{ClientId, ServerId};
 use crate::sentence::{Part, Sentence, Topic, Urgency, verb, words};
 use crate::sim::World;
@@ -86,9 +86,8 @@ impl Claim {
                 path,
                 server,
             } => {
-                let holds = words![server, " holds ", watch(id, path)];
-                let again = words![id, " sets the watch again when it reconnects."];
-                words![holds, ". If ", server, " crashes, ", again]
+                let watches = words![id, " watches ", Part::Znode(path)];
+                words![watches, ", and its server ", server, " holds the watch."]
             }
             Self::Notified {
                 clients: ids,
@@ -208,7 +207,12 @@ fn last_event(view: &CoordinationView) -> Option<Claim> {
         .filter_map(|card| Some((card.id, card.inbox.last()?)));
     let (_, event) = events.clone().max_by_key(|(_, event)| event.time)?;
     let mut latest = view.clients.iter().filter_map(|card| card.inbox.last());
-    if latest.any(|other| other.time > event.time && other.path != event.path) {
+    // A write that has begun since the event has made it old news.
+    let is_overtaken = (view.clients.iter().flat_map(|card| &card.calls)).any(|call| {
+        let is_done = matches!(call.end, Some((_, CallEnd::Done)));
+        is_done && call.is_write && call.path == event.path && call.invoked >= event.time
+    });
+    if is_overtaken || latest.any(|other| other.time > event.time && other.path != event.path) {
         return None;
     }
     let alike = events.filter(|(_, it)| it.path == event.path && it.change == event.change);

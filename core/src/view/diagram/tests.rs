@@ -65,7 +65,7 @@ fn a_message_dies_where_and_why_the_network_says() {
     assert!(across.filter(|arrow| cut(arrow.fate)).count() > 4);
     assert_eq!(
         diagram.acts.last().unwrap().what,
-        "cut the network into S1 S2 | S3 S4 S5"
+        "cut S1 and S2 off from S3, S4 and S5"
     );
 }
 

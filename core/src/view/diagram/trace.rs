@@ -297,7 +297,7 @@ impl Diagram {
                 to: fact.process(),
                 harms: harms(fact),
                 // A record does not tell whether the reader or the script has acted.
-                what: fact.told_of(None),
+                what: fact.deed().map_or_else(|| fact.what(), |deed| deed.past),
             }),
             _ => {}
         }

@@ -11,11 +11,11 @@ use crate::gist::FactKind;
 use crate::ids::{ClientId, Endpoint, MessageId, ServerId};
 use crate::raft::{RaftFact, SnapshotFact, Term};
 use crate::scene::Tone;
+use crate::sim::deed::Effect;
 use crate::sim::{Body, BodyKind, Fact, InFlight, Record, World, WorldFact};
 use crate::time::Time;
 use crate::view::build::kind;
 use crate::view::causes::Deliveries;
-use crate::view::story::words::acts::link;
 use crate::view::{
     Family, LeaseKind, Pictures, Scope, ServerView, View, details_of_message, leader_of,
 };
@@ -439,36 +439,32 @@ fn states(world: &World) -> Vec<Happening> {
         .collect()
 }
 
+/// A fault or a repair. A process has its words on its own lifeline, so they leave its name out.
+fn act(fact: &WorldFact) -> Option<Happening> {
+    let tone = match fact {
+        WorldFact::Crashed { .. }
+        | WorldFact::ClientKilled { .. }
+        | WorldFact::Paused { .. }
+        | WorldFact::Isolated { .. }
+        | WorldFact::Cut { .. }
+        | WorldFact::Partitioned { .. } => Tone::Bad,
+        WorldFact::Restarted { .. }
+        | WorldFact::Resumed { .. }
+        | WorldFact::Rejoined { .. }
+        | WorldFact::Healed { .. }
+        | WorldFact::HealedAll => Tone::Good,
+        _ => return None,
+    };
+    Some(match fact.deed()?.effect {
+        Effect::Process(who, (verb, _)) => Happening::Act(Some(who), (verb.to_owned(), tone)),
+        Effect::Clause(clause) => Happening::Act(None, (clause, tone)),
+    })
+}
+
 /// A fault, or a key moment that no arrow shows.
 fn news(world: &World, record: &Record) -> Option<Happening> {
-    let act = |who: Option<Endpoint>, words: &str, tone| {
-        Some(Happening::Act(who, (words.to_owned(), tone)))
-    };
     match &record.fact {
-        Fact::World(fact) => match *fact {
-            WorldFact::Crashed { server, .. } => act(Some(server.into()), "crashes", Tone::Bad),
-            WorldFact::Restarted { server } => act(Some(server.into()), "restarts", Tone::Good),
-            WorldFact::ClientKilled { client } => act(Some(client.into()), "dies", Tone::Bad),
-            WorldFact::Paused { who } => act(Some(who), "is paused", Tone::Bad),
-            WorldFact::Resumed { who, .. } => act(Some(who), "wakes up", Tone::Good),
-            WorldFact::Isolated { end } => act(Some(end), "is cut off", Tone::Bad),
-            WorldFact::Rejoined { end } => act(Some(end), "is connected again", Tone::Good),
-            WorldFact::HealedAll | WorldFact::Healed { .. } => {
-                act(None, "the network heals", Tone::Good)
-            }
-            WorldFact::Cut { from, to, both } => {
-                act(None, &link(&from, &to, both, "is cut"), Tone::Bad)
-            }
-            WorldFact::Partitioned { ref groups } => {
-                let smallest = groups.iter().min_by_key(|group| group.len())?;
-                act(
-                    None,
-                    &format!("a partition cuts off {}", crate::sentence::listed(smallest)),
-                    Tone::Bad,
-                )
-            }
-            _ => None,
-        },
+        Fact::World(fact) => act(fact),
         Fact::System(fact) if let Some(note) = fact.explain().note() => {
             Some(Happening::Note(record.who?, note))
         }

@@ -94,7 +94,7 @@ impl Teller<'_> {
             "this is a second copy of the request, and applying it changes nothing".to_owned()
         });
         let wait = entry.is_direct().then(|| {
-            format!("the entry leaves with the next {heartbeat}, or with a client's next write")
+            format!("the leader sends the entry with its next {heartbeat}, or earlier with a client's write")
         });
         (
             (entry.created, Stage::Replication),

@@ -12,7 +12,7 @@ use crate::sentence::{Topic, Urgency};
 use crate::sim::{Record, World};
 use crate::sorting::SharedSort;
 use crate::time::Duration;
-use crate::view::causes::{Message, Request, Trace, Trigger};
+use crate::view::causes::{Message, Naming, Request, Trace, Trigger};
 use crate::view::story::words::plain::absence_words;
 use crate::view::{LineView, plain_line, sentence, state_of, story_of};
 
@@ -376,11 +376,8 @@ impl Teller<'_> {
         let (at, time, clause) = match (entry, self.route.moments.last()) {
             (Some(entry), _) => {
                 let last = entry.copies.last().map_or(entry.created, |(_, copy)| *copy);
-                (
-                    entry.leader.into(),
-                    self.trace.moments[last].time,
-                    format!("{} is not committed", self.trace.naming.name(entry)),
-                )
+                let clause = self.uncommitted(&self.trace.naming.name(entry));
+                (entry.leader.into(), self.trace.moments[last].time, clause)
             }
             (None, Some(last)) => (
                 client.into(),
@@ -419,6 +416,18 @@ impl Teller<'_> {
             hops: Vec::new(),
             kind: StepKind::Stop,
         })
+    }
+
+    /// The clause can head the state line without its notes, so it names the most important obstacle itself.
+    fn uncommitted(&self, entry: &str) -> String {
+        let leader = match self.trace.naming {
+            Naming::Slot => "master",
+            Naming::Index | Naming::Zxid => "leader",
+        };
+        match crate::view::leader_of(self.world) {
+            Some(_) => format!("{entry} is not committed"),
+            None => format!("{entry} is not committed, and there is no {leader} to commit it"),
+        }
     }
 
     /// A step for each watch that an entry of the path has fired.

@@ -129,7 +129,10 @@ pub(super) fn against(health: Health<'_>, leader: ServerId) -> Option<Statement>
             stands(health, id, Chance::Removed(leader)),
         ),
         Some(id) if !disturbs(id) => (Urgency::Notable, stands(health, id, chance(health, id))),
-        Some(id) if is_deaf(id) => (Urgency::Deciding, stands(health, id, Chance::Deaf(leader))),
+        Some(id) if is_deaf(id) => {
+            let chance = misses(health, id, leader).unwrap_or_else(|| chance(health, id));
+            (Urgency::Deciding, stands(health, id, chance))
+        }
         Some(id) => (
             Urgency::Deciding,
             stands(health, id, Chance::Despite(leader)),
@@ -139,13 +142,25 @@ pub(super) fn against(health: Health<'_>, leader: ServerId) -> Option<Statement>
             let (wait, id) = *next_to_stand(health)
                 .first()
                 .filter(|(_, id)| is_deaf(*id) && disturbs(*id))?;
+            let chance = misses(health, id, leader).unwrap_or(Chance::Unknown);
             (
                 Urgency::Deciding,
-                will_stand(health, vec![id], wait, Chance::Deaf(leader)),
+                will_stand(health, vec![id], wait, chance),
             )
         }
     };
     Some(Topic::Leadership.state(urgency, vec![claim]))
+}
+
+/// The silence of `leader`, as the reason for a server's campaign. It is no reason if that server and a majority had
+/// left the leader's term before the campaign, because the server may then miss a later leader.
+fn misses(health: Health<'_>, server: ServerId, leader: ServerId) -> Option<Chance> {
+    let has_raised_term = health.campaigns(server) && !health.is_pre_candidate(server);
+    let former_term = health.term(server).saturating_sub(has_raised_term.into());
+    // A server that is down shows no term, but it may be the later leader.
+    let has_left = |voter| health.term(voter) > health.term(leader) || health.raft(voter).is_none();
+    let is_superseded = former_term > health.term(leader) && health.decide(leader, has_left);
+    (!is_superseded).then_some(Chance::Deaf(leader))
 }
 
 fn stands(health: Health<'_>, candidate: ServerId, chance: Chance) -> Claim {

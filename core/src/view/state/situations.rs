@@ -73,7 +73,7 @@ fn a_master_with_a_full_disk_is_not_said_to_lose_its_lease() {
         "crash S1",
         "wait 1s",
     ];
-    let expected = "S3 still has its master lease, which needs no write. But no value can be chosen: S1 is down and S3 cannot write to its disk.";
+    let expected = "S3 still has its master lease, which needs no write. But no value can be chosen: S1 is down, and S3 cannot write to its disk.";
     first("protocol chubby\nservers 3", &lines, expected);
 }
 
@@ -125,7 +125,7 @@ fn a_long_log_of_an_old_term_is_behind_and_not_shorter() {
         "wait 30ms",
         "timeout S1",
     ];
-    let behind = "No leader: S2 is down. S1 will stand for election within 10 ms, but it cannot win: S2 is down and S1's log is behind that of S3.";
+    let behind = "No leader: S2 is down. S1 will stand for election within 10 ms, but it cannot win: S2 is down, and S1's log is behind that of S3.";
     first("servers 3\nseed 5", &lines, behind);
 }
 
@@ -211,7 +211,7 @@ fn a_calm_cluster_says_so_and_how_many_servers_it_can_lose() {
         "S1 is down. The cluster still works, because 3 of 5 servers are enough.",
     );
     let two = ["crash S1", "pause S2", "wait 100ms"];
-    let last = "S1 is down and S2 is paused. If one more server fails, nothing can be committed.";
+    let last = "S1 is down, and S2 is paused. If one more server fails, nothing can be committed.";
     first(RAFT, &with(&two), last);
     let parted = ["partition S1 S2 | S3 S4 S5", "wait 100ms"];
     let cut = "S1 and S2 are cut off from S3. 2 of 5 servers are not a majority, so they cannot elect a leader or commit writes.";

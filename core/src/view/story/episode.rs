@@ -4,6 +4,7 @@ use std::fmt;
 
 use serde::Serialize;
 
+use super::substance::Substance;
 use super::words::{Clauses, recipes::answer};
 use crate::ids::Endpoint;
 use crate::sentence::opens_with_key;
@@ -124,6 +125,7 @@ pub struct Episode {
     pub effect: Option<String>,
     pub(super) fact: Option<Fact>,
     pub(super) news: Option<News>,
+    pub(super) substance: Substance,
 }
 
 /// What has come of a request.
@@ -198,6 +200,7 @@ impl Episode {
             effect: None,
             fact: None,
             news: None,
+            substance: Substance::Plain,
         }
     }
 
@@ -220,6 +223,27 @@ impl Episode {
             Some(Fact::Diagnosis(finding)) => Some(finding.direct_write()?.1),
             _ => None,
         }
+    }
+
+    /// Whether it tells what has come of the acts. A direct write does so once it is committed or lost.
+    #[doc(hidden)]
+    pub fn is_consequence(&self) -> bool {
+        let is_settled_write = self.direct_write().is_some() && self.news.is_some();
+        !self.is_asked || self.request().is_some() || is_settled_write
+    }
+
+    /// Whether a row of another run has the same news, whatever its time and its reasons are.
+    #[doc(hidden)]
+    pub fn tells_same(&self, other: &Self) -> bool {
+        let [own, others] = [self, other].map(|episode| {
+            let LineView { tone, about, .. } = &episode.row.line;
+            let kind = episode.news().map(|news| news.kind);
+            // The same write may have another index in the other run.
+            let entries = about.entries.filter(|_| !episode.is_asked);
+            let subject = (&episode.row.all, &about.endpoints, &about.znode, entries);
+            (subject, tone, episode.outcome, kind, &episode.substance)
+        });
+        own == others
     }
 
     /// The request that it stands for.

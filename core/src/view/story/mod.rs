@@ -17,6 +17,7 @@ mod episode;
 pub(crate) mod line;
 pub(crate) mod record;
 pub(crate) mod rows;
+mod substance;
 #[cfg(test)]
 mod tests;
 pub(crate) mod words;

@@ -180,12 +180,12 @@ fn key_moments_are_in_words_and_keep_the_exact_form_beside_them() {
     let moments = told("seed 3", &lines, Weight::Turn);
     for sentence in [
         "A learns that it has created /app.",
-        "B reads /app: \"hello\". It also sets a watch, so B will be told when it changes next.",
+        "B reads /app: \"hello\", and sets a watch. The watch will tell B of the next change to the znode.",
         "B learns that it has created the ephemeral znode /app/alive. It will be deleted when B's session ends.",
         "B's watch on /app fires: its data changed.",
         "A learns that it has changed /app to \"bye\".",
         "A cannot delete /none. There is no such znode.",
-        "B's session ends, and its ephemeral znodes are deleted. A majority has agreed, because the leader had no news of the client for the whole session timeout.",
+        "B's session ends, and its ephemeral znode /app/alive is deleted. A majority has committed the end of the session. Before that, the leader heard nothing from the client for the whole session timeout.",
     ] {
         assert!(
             moments.iter().any(|row| row == sentence),

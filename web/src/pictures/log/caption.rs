@@ -55,7 +55,7 @@ fn has_returned(view: &View) -> Option<Html> {
         "“{}” was deleted at the red mark. {} has submitted its client's request again, as entry {}.",
         write.label, write.origin, write.index
     );
-    Some(html! { <><b class="deleted">{ "Overwritten, and back. " }</b>{ text }</> })
+    Some(html! { <><b class="deleted">{ "Deleted, then written again. " }</b>{ text }</> })
 }
 
 /// Names an overwritten write in sight, for which a low cell has no room.

@@ -72,7 +72,8 @@ const DEL: Signature = row(
     &[KEY, END, PREFIX, FROM_KEY, PREV_KV],
     "Deletes a key or a range in one revision.",
     "del jobs/ --prefix",
-);
+)
+.worded("delete");
 
 const TXN: Signature = row(
     "txn",
@@ -83,7 +84,8 @@ const TXN: Signature = row(
     ],
     "Runs the first branch if all comparisons hold, and otherwise the second, in one revision.",
     "txn if (create owner = 0) then (put owner A) else (get owner)",
-);
+)
+.worded("run a transaction");
 
 /// The operations of a transaction. A fence is itself a transaction, so a put has none here.
 static BRANCH: &[Signature] = &[
@@ -137,27 +139,27 @@ pub(crate) static OPERATIONS: &[Signature] = &[
     GET,
     DEL,
     TXN,
-    row("compact", REVISION, "Discards the history below a revision.", "compact 3"),
-    row("compaction", REVISION, "Is another name for compact.", "compaction 3"),
+    row("compact", REVISION, "Discards the history below a revision.", "compact 3").worded("compact the history below revision"),
+    row("compaction", REVISION, "Is another name for compact.", "compaction 3").worded("compact the history below revision"),
     row("watch", &[KEY, END, PREFIX, FROM_KEY, REV, PREV_KV, Param::flag("--no-put"), Param::flag("--no-delete"), Param::flag("--progress-notify"), Param::flag("--require-leader")],
         "Reports every change of a key or a range, from now or from a revision. The watch resumes after a disconnect.", "watch jobs/ --prefix --rev 2"),
-    row("watch cancel", &[Param::optional("KEY", Type::Text), END, PREFIX, FROM_KEY], "Cancels the client's watches on these keys, or all of them.", "watch cancel jobs/ --prefix"),
-    row("watch progress", &[], "Asks up to which revision the client's watches have seen everything.", "watch progress"),
-    row("lease grant", &[Param::required("SECONDS", Type::Integer), Param::option("--id", Type::Text)], "Creates a lease with a time to live. Lease ids are hexadecimal.", "lease grant 5 --id 1f"),
-    row("lease keep-alive", &[ID, Param::flag("--once")], "Renews a lease three times in each time to live, or only once.", "lease keep-alive 1f"),
-    row("lease stop", &[ID], "Stops renewing a lease, so that it expires.", "lease stop 1f"),
-    row("lease revoke", &[ID], "Ends a lease and deletes its keys in one revision.", "lease revoke 1f"),
-    row("lease timetolive", &[ID, Param::flag("--keys")], "Asks how many seconds a lease has left.", "lease timetolive 1f --keys"),
-    row("lease list", &[], "Lists the leases.", "lease list"),
-    row("lock", &[NAME, TTL], "Waits for a lock and holds it, with a lease that the client renews.", "lock printer --ttl 2"),
-    row("unlock", &[NAME], "Releases a lock, or stops waiting for it.", "unlock printer"),
-    row("elect", &[NAME, Param::optional("PROPOSAL", Type::Text), TTL, Param::flag("--listen")], "Campaigns in an election, or proclaims a new value as its leader. With --listen, it only observes.", "elect primary node-a"),
-    row("resign", &[NAME], "Gives up the leadership of an election, or stops campaigning.", "resign primary"),
-    row("member list", &[], "Lists the members that the client's server knows.", "member list"),
-    row("member add", &[MEMBER, Param::flag("--learner")], "Makes a server a voter or a learner, if the leader reaches every voter. The command add starts a new server.", "member add S3 --learner"),
-    row("member promote", &[MEMBER], "Makes a learner a voter, if it keeps up with the leader.", "member promote S3"),
-    row("member remove", &[MEMBER], "Removes a member, unless the voters that remain would lack a majority.", "member remove S3"),
-    row("endpoint status", &[], "Asks the client's server for its role, term, commit index and revision.", "endpoint status"),
+    row("watch cancel", &[Param::optional("KEY", Type::Text), END, PREFIX, FROM_KEY], "Cancels the client's watches on these keys, or all of them.", "watch cancel jobs/ --prefix").worded("stop watching"),
+    row("watch progress", &[], "Asks up to which revision the client's watches have seen everything.", "watch progress").worded("check the progress of its watches"),
+    row("lease grant", &[Param::required("SECONDS", Type::Integer), Param::option("--id", Type::Text)], "Creates a lease with a time to live. Lease ids are hexadecimal.", "lease grant 5 --id 1f").worded("get a lease for SECONDS s"),
+    row("lease keep-alive", &[ID, Param::flag("--once")], "Renews a lease three times in each time to live, or only once.", "lease keep-alive 1f").worded("renew the lease"),
+    row("lease stop", &[ID], "Stops renewing a lease, so that it expires.", "lease stop 1f").worded("stop renewing the lease"),
+    row("lease revoke", &[ID], "Ends a lease and deletes its keys in one revision.", "lease revoke 1f").worded("revoke the lease"),
+    row("lease timetolive", &[ID, Param::flag("--keys")], "Asks how many seconds a lease has left.", "lease timetolive 1f --keys").worded("check the lease"),
+    row("lease list", &[], "Lists the leases.", "lease list").worded("list the leases"),
+    row("lock", &[NAME, TTL], "Waits for a lock and holds it, with a lease that the client renews.", "lock printer --ttl 2").worded("take the lock"),
+    row("unlock", &[NAME], "Releases a lock, or stops waiting for it.", "unlock printer").worded("release the lock"),
+    row("elect", &[NAME, Param::optional("PROPOSAL", Type::Text), TTL, Param::flag("--listen")], "Campaigns in an election, or proclaims a new value as its leader. With --listen, it only observes.", "elect primary node-a").worded("take part in the election"),
+    row("resign", &[NAME], "Gives up the leadership of an election, or stops campaigning.", "resign primary").worded("leave the election"),
+    row("member list", &[], "Lists the members that the client's server knows.", "member list").worded("list the members"),
+    row("member add", &[MEMBER, Param::flag("--learner")], "Makes a server a voter or a learner, if the leader reaches every voter. The command add starts a new server.", "member add S3 --learner").worded("add the member"),
+    row("member promote", &[MEMBER], "Makes a learner a voter, if it keeps up with the leader.", "member promote S3").worded("promote the learner"),
+    row("member remove", &[MEMBER], "Removes a member, unless the voters that remain would lack a majority.", "member remove S3").worded("remove the member"),
+    row("endpoint status", &[], "Asks the client's server for its role, term, commit index and revision.", "endpoint status").worded("read its server's status"),
 ];
 
 /// What to write in place of a word of ZooKeeper. Each replacement contains a word that can stand in its place.

@@ -2,7 +2,7 @@
 
 use crate::ids::ServerId;
 use crate::quorum::Quorum;
-use crate::sentence::{Part, Say, join, verb, words};
+use crate::sentence::{Part, Say, verb, words};
 use crate::sorted::SortedMap;
 use crate::view::claim::{Cause, Chance, Count, Group, Obstacle, Position};
 use crate::view::state::health::Health;
@@ -31,19 +31,27 @@ impl Health<'_> {
 
     /// A cause as a clause. `subject` stands for the server that reaches too few.
     pub(super) fn because(self, cause: &Cause, subject: impl Say) -> Vec<Part> {
-        match (cause.reached.as_deref(), cause.obstacles.first()) {
-            (Some([]), _) => words![subject, " reaches no other server"],
-            (Some(reached), _) => words![subject, " reaches only ", reached],
-            (None, None) => Vec::new(),
-            (None, Some((from, ..))) => {
-                let voters: Vec<_> = cause
-                    .obstacles
-                    .iter()
-                    .map(|(_, voter, kind)| (*voter, *kind))
-                    .collect();
-                hindrances(&voters, *from, self.protocol().traits().term)
-            }
+        match cause.reached.as_deref() {
+            Some([]) => words![subject, " reaches no other server"],
+            Some(reached) => words![subject, " reaches only ", reached],
+            None => join_clauses(self.obstacles(cause)),
         }
+    }
+
+    /// A cause as one sentence for each kind of obstacle.
+    pub(super) fn sentences_about(self, cause: &Cause) -> Vec<Part> {
+        let clauses = self.obstacles(cause).into_iter();
+        let text = clauses.reduce(|earlier, next| words![earlier, ". ", next]);
+        words![text.unwrap_or_default(), "."]
+    }
+
+    fn obstacles(self, cause: &Cause) -> Vec<Vec<Part>> {
+        let Some((from, ..)) = cause.obstacles.first() else {
+            return Vec::new();
+        };
+        let voters = (cause.obstacles.iter()).map(|(_, voter, kind)| (*voter, *kind));
+        let voters: Vec<_> = voters.collect();
+        clauses(&voters, *from, self.protocol().traits().term)
     }
 
     /// What follows `S1 stands for election in term 2`.
@@ -77,6 +85,12 @@ impl Health<'_> {
 }
 
 impl Cause {
+    /// Whether its words are several clauses.
+    pub(super) fn is_mixed(&self) -> bool {
+        let mut pairs = self.obstacles.windows(2);
+        self.reached.is_none() && pairs.any(|pair| pair[0].2 != pair[1].2)
+    }
+
     pub(super) fn is_own_pause(&self) -> bool {
         matches!(self.obstacles[..], [(from, voter, Obstacle::Paused)] if from == voter)
     }
@@ -101,12 +115,29 @@ impl Count {
     }
 }
 
-/// `S2 and S3 are down, S4 is paused and S5 is cut off from S1`.
+/// A comma stands before the last clause, too. Without it, the names of two clauses would read as one list.
+pub(super) fn join_clauses(mut clauses: Vec<Vec<Part>>) -> Vec<Part> {
+    let last = clauses.pop().unwrap_or_default();
+    match clauses
+        .into_iter()
+        .reduce(|earlier, next| words![earlier, ", ", next])
+    {
+        Some(earlier) => words![earlier, ", and ", last],
+        None => last,
+    }
+}
+
+/// `S2 and S3 are down, S4 is paused, and S5 is cut off from S1`.
 pub(in crate::view::state) fn hindrances(
     hindered: &[(ServerId, Obstacle)],
     from: ServerId,
     term: &str,
 ) -> Vec<Part> {
+    join_clauses(clauses(hindered, from, term))
+}
+
+/// One clause for each kind of obstacle.
+fn clauses(hindered: &[(ServerId, Obstacle)], from: ServerId, term: &str) -> Vec<Vec<Part>> {
     let mut kinds: SortedMap<Obstacle, Vec<ServerId>> = SortedMap::new();
     for (server, obstacle) in hindered {
         kinds.get_or_default(*obstacle).push(*server);
@@ -130,8 +161,8 @@ pub(in crate::view::state) fn hindrances(
             ],
             Obstacle::Priority => words![who, verb(" has", " have"), " a higher priority"],
             Obstacle::Observer => words![who, are, verb("still an observer", "still observers")],
-            Obstacle::Later => words![who, are, "in a later ", term],
+            Obstacle::Later => words![who, verb(" has", " have"), " moved on to a later ", term],
         }
     };
-    join(kinds.into_iter().map(clause).collect())
+    kinds.into_iter().map(clause).collect()
 }

@@ -16,6 +16,7 @@ use crate::ids::{ClientId, ServerId};
 use crate::sentence::{Part, Say, Sentence, join, verb, words};
 use crate::time::Duration;
 pub(super) use clauses::hindrances;
+use clauses::join_clauses;
 
 /// Numbers as words, where a sentence begins with one.
 const NUMBERS: [&str; 6] = ["No", "One", "Two", "Three", "Four", "Five"];
@@ -119,8 +120,14 @@ impl Health<'_> {
             Claim::Votes(id, count, uncounted) => {
                 let vote = verb(count.have, " votes for ", " vote for ");
                 let need = match uncounted {
-                    0 => format!(", which needs {}.", count.need),
-                    _ => format!(", which has yet to count {uncounted} of them."),
+                    0 => words![", which needs ", count.need, "."],
+                    _ => words![
+                        ". ",
+                        id,
+                        " has not counted ",
+                        uncounted,
+                        " of these votes yet."
+                    ],
                 };
                 words![count.share(count.have), vote, id, need]
             }
@@ -176,6 +183,17 @@ impl Health<'_> {
                 leader, ref cause, ..
             } if cause.is_own_pause() => {
                 words![leader, " leads, but it is paused and does nothing."]
+            }
+            Claim::Powerless {
+                leader,
+                count,
+                ref cause,
+            } if cause.is_mixed() => {
+                let need = format!(
+                    " leads, but it needs {} to commit anything. ",
+                    count.quorum()
+                );
+                words![leader, need, self.sentences_about(cause)]
             }
             Claim::Powerless {
                 leader,
@@ -564,7 +582,7 @@ impl Health<'_> {
             .filter(|(servers, _)| !servers.is_empty())
             .map(|(servers, (one, many))| words![servers, verb(servers.len(), one, many)]);
         words![
-            join(clauses.collect()),
+            join_clauses(clauses.collect()),
             once,
             self.name(entry),
             " is committed."

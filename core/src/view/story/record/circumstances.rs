@@ -1,6 +1,8 @@
 //! What a fact's sentence needs from the time of its event, although the fact does not hold it: that a read was stale, or
 //! why a request, a connection or a session ended.
 
+use std::sync::Arc;
+
 use super::news::Detail;
 use super::{MAX_SEARCHED, Outcomes, Scene};
 use crate::check::{Call, Verdict};
@@ -42,7 +44,7 @@ pub(crate) enum Circumstance {
     Loses(ServerId, Zxid, Zxid),
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Session {
     pub(crate) id: SessionId,
     /// A client that gave up while it connected has never learnt of its session.
@@ -50,9 +52,24 @@ pub(crate) struct Session {
     /// Whether the owner has been started again without this session.
     pub(crate) is_former: bool,
     pub(crate) has_ephemerals: bool,
+    /// The znodes that are deleted with it, if they are known and few.
+    pub(crate) deleted: Vec<Arc<str>>,
 }
 
 impl Session {
+    fn in_world(world: &World, id: SessionId) -> Self {
+        let mut owners = world.past.silent_owners.iter();
+        let owned = owners.find(|(session, _)| *session == id);
+        let deleted = owned.filter(|_| world.settings().service_rules.close_deletes_ephemerals);
+        Self {
+            id,
+            owner: world.clients_by_session().get(&id).copied(),
+            is_former: false,
+            has_ephemerals: owned.is_some(),
+            deleted: deleted.map_or_else(Vec::new, |(_, paths)| paths.to_vec()),
+        }
+    }
+
     /// The session that a server finds silent, or ends.
     pub(crate) const fn ended_by(fact: &Fact) -> Option<SessionId> {
         use ServerFact::{SessionExpired, SessionSilent};
@@ -108,12 +125,9 @@ impl Circumstance {
                 }),
                 Endpoint::Server(leader),
             ) if cfg!(feature = "zab") => Self::of_sync(world, leader, *learner),
-            (fact, _) if let Some(id) = Session::ended_by(fact) => Some(Self::Session(Session {
-                id,
-                owner: world.clients_by_session().get(&id).copied(),
-                is_former: false,
-                has_ephemerals: world.past.silent_owners.contains(&id),
-            })),
+            (fact, _) if let Some(id) = Session::ended_by(fact) => {
+                Some(Self::Session(Session::in_world(world, id)))
+            }
             (
                 Fact::Client(ClientFact::Answered { number, reply, .. }),
                 Endpoint::Client(client),
@@ -194,7 +208,7 @@ impl Outcomes {
                 .take_while(|earlier| earlier.fact != record.fact)
                 .any(|earlier| earlier.fact == proposal)
         {
-            self.note_incident(record, Detail::Expired(session));
+            self.note_incident(record, Detail::Expired(session.clone()));
         }
         session
     }

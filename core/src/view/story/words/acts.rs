@@ -1,14 +1,14 @@
-//! The words for commands: what was asked of a client or a server, and the recap before a question.
+//! The words for commands, and the recap before a question.
+//!
+//! A command that leaves a [`WorldFact`] has the words of that fact, from `sim/deed.rs`. This file words the others.
 
-use std::fmt::Display;
-
-use super::{Run, recipes, steps};
-use crate::client::recipes::Call;
-use crate::ids::Endpoint;
-use crate::script::{ClientAction, Command, Disk, Timers};
-use crate::sentence::{listed, verb};
+use super::{Run, wishes};
+use crate::script::{ClientAction, Command, Disk, EndpointRef, ServerRef, Timers};
+use crate::sentence::listed;
+use crate::sim::deed::{CHANGE, Deed, Handling, MAKE, RESTART, link};
+use crate::sim::{Fact, WorldFact};
+use crate::time::Duration;
 use crate::view::sentence;
-use crate::zookeeper::Request;
 
 /// How many acts a recap tells. A repeated command counts once.
 const MAX_RECAPPED: usize = 3;
@@ -17,96 +17,237 @@ pub(super) const fn actor(is_scripts: bool) -> &'static str {
     if is_scripts { "the script" } else { "you" }
 }
 
-/// The two sides of a partition, the smaller first.
-pub(super) const fn sides<'a, T>(one: &'a [T], other: &'a [T]) -> [&'a [T]; 2] {
-    if one.len() > other.len() {
-        [other, one]
-    } else {
-        [one, other]
-    }
-}
-
-/// `the link between S1 and S2 is cut`.
-pub(crate) fn link(from: &dyn Display, to: &dyn Display, is_both: bool, change: &str) -> String {
-    let (first, second) = if is_both {
-        ("between", "and")
-    } else {
-        ("from", "to")
-    };
-    format!("the link {first} {from} {second} {to} {change}")
-}
-
-/// What a client is asked to do: `create /app`.
-fn wish(action: &ClientAction) -> Option<String> {
-    Some(match action {
-        ClientAction::Request(operation) => {
-            let request = Request::from(operation);
-            match verb_of(&request).zip(request.path()) {
-                Some((verb, path)) => format!("{verb} {}", path.escape_default()),
-                None => format!("send `{operation}`"),
-            }
-        }
-        ClientAction::Recipe(recipe) => recipes::wish(&Call::from(recipe)),
-        ClientAction::Release { path } => format!("release {}", path.escape_default()),
-        ClientAction::Close => "close its session".into(),
-        ClientAction::Connect { server } => format!("move to {server}"),
-        ClientAction::Open { .. } => "open a session".into(),
-        _ => return None,
-    })
-}
-
-pub(super) fn verb_of(request: &Request) -> Option<&'static str> {
-    Some(match request {
-        Request::Create { .. } => "create",
-        Request::Delete { .. } => "delete",
-        Request::Set { .. } => "change",
-        Request::Get { .. } => "read",
-        Request::Exists { .. } => "look for",
-        Request::Children { .. } => "list the children of",
-        Request::AddWatch { .. } => "watch",
-        Request::Linearizable(read) => return verb_of(read),
-        _ => return None,
-    })
-}
-
-/// The client or server that a command asks for something, and what it asks for.
-fn asked(command: &Command) -> Option<(&dyn Display, String)> {
-    Some(match command {
-        Command::Client { client, action } => (client, wish(action)?),
-        Command::Call { client, call } => (client, format!("call `{call}`")),
-        Command::ListAll { client, path, .. } => (
-            client,
-            format!("list every znode below {}", path.escape_default()),
-        ),
-        Command::DeleteAll { client, path } => {
-            let path = path.escape_default();
-            (client, format!("delete {path} and every znode below it"))
-        }
-        Command::Snapshot { server } => (server, "take a snapshot".into()),
-        Command::Transfer { from, to } => (from, format!("hand its leadership over to {to}")),
-        Command::Request { who, name } => (who, name.replace('-', " ")),
-        _ => return None,
-    })
+/// What a command of a run asks for, without a capital or a full stop: `crash S3`, or `let B watch /lock`.
+#[doc(hidden)]
+pub fn imperative_of(command: &Command) -> String {
+    deed(command).imperative
 }
 
 /// What any command has done: `you asked A to move to S1`.
 pub(super) fn done(actor: &str, command: &Command) -> String {
-    match command {
-        _ if let Some((who, wish)) = asked(command) => format!("{actor} asked {who} to {wish}"),
-        Command::Client {
-            client,
-            action: ClientAction::Servers(servers),
-        } => {
-            let servers: Vec<_> = servers.iter().map(ToString::to_string).collect();
-            // The examples give this command by themselves, so the sentence names no actor.
-            format!("{client} now connects only to {}", servers.join(" or "))
-        }
-        Command::ForgetLeader { server } => format!("{actor} made {server} forget its leader"),
-        Command::Priority { server, priority } => {
-            format!("{actor} gave {server} the priority {priority}")
-        }
-        _ => format!("{actor} gave the command `{command}`"),
+    if is_set_up(command) {
+        deed(command).clause()
+    } else {
+        deed(command).told_of(actor)
     }
+}
+
+/// The examples give this command by themselves, so no sentence names its actor.
+const fn is_set_up(command: &Command) -> bool {
+    matches!(
+        command,
+        Command::Client {
+            action: ClientAction::Servers(_),
+            ..
+        }
+    )
+}
+
+fn deed(command: &Command) -> Deed {
+    let deed = (fact_of(command).and_then(|fact| fact.deed()))
+        .or_else(|| to_client(command))
+        .or_else(|| to_servers(command))
+        .or_else(|| to_network(command));
+    // A run records `crash leader` as `crash S3`, so only the commands of programs and comparisons are left.
+    deed.unwrap_or_else(|| {
+        let object = format!("the command `{command}`");
+        Deed::new(("give", "gave"), &object, format!("{object} is given"))
+    })
+}
+
+/// The fact that a command leaves, if the command alone holds all of that fact's words.
+fn fact_of(command: &Command) -> Option<WorldFact> {
+    let id = |server: ServerRef| server.resolve(None).ok();
+    let end = |endpoint: EndpointRef| endpoint.resolve(None).ok();
+    Some(match *command {
+        Command::Crash { server, .. } => WorldFact::Crashed {
+            server: id(server)?,
+            lost_writes: 0,
+        },
+        Command::Restart { server } => WorldFact::Restarted {
+            server: id(server)?,
+        },
+        Command::Pause { endpoint } => WorldFact::Paused {
+            who: end(endpoint)?,
+        },
+        Command::Resume { endpoint } => WorldFact::Resumed {
+            who: end(endpoint)?,
+            waiting: 0,
+        },
+        Command::TimeOut { server } => WorldFact::TimerSet {
+            server: id(server)?,
+            rings_in: Duration::ZERO,
+        },
+        Command::Wipe { server } => WorldFact::Wiped {
+            server: id(server)?,
+        },
+        Command::Add { server } => WorldFact::ServerAdded { server },
+        Command::LeaveJoint { via } => WorldFact::JointLeft { server: id(via?)? },
+        Command::Request { who, name } => WorldFact::Requested {
+            who: end(who)?,
+            name,
+        },
+        Command::Disk { server, disk } => {
+            let server = id(server)?;
+            match disk {
+                Disk::Latency(latency) => WorldFact::DiskLatency { server, latency },
+                Disk::Bandwidth(bandwidth) => WorldFact::DiskBandwidth { server, bandwidth },
+                Disk::Full | Disk::Ok => WorldFact::DiskFull {
+                    server,
+                    full: disk == Disk::Full,
+                },
+            }
+        }
+        Command::Client { client, ref action } => match *action {
+            ClientAction::Open { .. } => WorldFact::ClientStarted { client },
+            ClientAction::Kill => WorldFact::ClientKilled { client },
+            ClientAction::TakeOver { of: from } => WorldFact::SessionTakenOver { client, from },
+            _ => return None,
+        },
+        _ => return fact_of_network(command),
+    })
+}
+
+fn fact_of_network(command: &Command) -> Option<WorldFact> {
+    let end = |endpoint: &EndpointRef| endpoint.resolve(None).ok();
+    Some(match command {
+        Command::Isolate { endpoint } => WorldFact::Isolated {
+            end: end(endpoint)?,
+        },
+        Command::HealEndpoint { endpoint } => WorldFact::Rejoined {
+            end: end(endpoint)?,
+        },
+        Command::Cut { from, to, both } => WorldFact::Cut {
+            from: end(from)?,
+            to: end(to)?,
+            both: *both,
+        },
+        Command::Heal { from, to, both } => WorldFact::Healed {
+            from: end(from)?,
+            to: end(to)?,
+            both: *both,
+        },
+        Command::HealAll => WorldFact::HealedAll,
+        Command::Partition { groups } => {
+            let sides = groups.iter().map(|group| group.iter().map(end).collect());
+            WorldFact::Partitioned {
+                groups: sides.collect::<Option<_>>()?,
+            }
+        }
+        Command::Network { .. } => WorldFact::LinkChanged { link: None },
+        _ => return None,
+    })
+}
+
+fn to_client(command: &Command) -> Option<Deed> {
+    if let Command::Client {
+        client,
+        action: ClientAction::Servers(servers),
+    } = command
+    {
+        let servers: Vec<_> = servers.iter().map(ToString::to_string).collect();
+        let only = format!("only to {}", servers.join(" or "));
+        let clause = format!("{client} now connects {only}");
+        let object = format!("{client} connect {only}");
+        return Some(Deed::new(("let", "let"), &object, clause));
+    }
+    let (client, wish) = wishes::of_command(command)?;
+    Some(Deed {
+        imperative: format!("let {client} {wish}"),
+        ..Deed::asking(&client, &wish)
+    })
+}
+
+fn to_servers(command: &Command) -> Option<Deed> {
+    Some(match command {
+        Command::DirectWrite { server } => Deed::new(
+            ("send", "sent"),
+            &format!("a request to {server}"),
+            format!("{server} gets a request"),
+        ),
+        Command::NamedWrite { server, assignment } => Deed::writing(server, assignment),
+        Command::RestartAll => Deed::new(
+            RESTART,
+            "the crashed servers",
+            "all crashed servers restart".into(),
+        ),
+        Command::Timers(timers) => {
+            let (tenses, state) = match timers {
+                Timers::Align => (("align", "aligned"), "aligned"),
+                Timers::Spread => (("spread out", "spread out"), "spread out"),
+            };
+            let clause = format!("the election timers are {state}");
+            Deed::new(tenses, "the election timers", clause)
+        }
+        Command::Snapshot { server } => Deed::asking(server, "take a snapshot"),
+        Command::CopyZnode { server, path } => {
+            let wish = format!("copy {} into its snapshot", path.escape_default());
+            Deed::asking(server, &wish)
+        }
+        Command::Transfer { from, to } => {
+            Deed::asking(from, &format!("hand its leadership over to {to}"))
+        }
+        Command::Reconfigure { voters, .. } => {
+            Deed::asking(&"the cluster", &format!("let only {} vote", listed(voters)))
+        }
+        Command::Configure { server, .. } => changing(&format!("{server}'s configuration file")),
+        Command::Clock { server, .. } => changing(&format!("{server}'s clock")),
+        Command::ForgetLeader { server } => Deed::new(
+            MAKE,
+            &format!("{server} forget its leader"),
+            format!("{server} forgets its leader"),
+        ),
+        Command::Priority { server, priority } => Deed::new(
+            ("give", "gave"),
+            &format!("{server} the priority {priority}"),
+            format!("{server} gets the priority {priority}"),
+        ),
+        Command::Lie { server, lie } => Deed::new(
+            MAKE,
+            &format!("{server} a server that {}", lie.deed()),
+            format!("{server} now {}", lie.deed()),
+        ),
+        Command::Load { .. } => changing("the load"),
+        _ => return None,
+    })
+}
+
+fn to_network(command: &Command) -> Option<Deed> {
+    Some(match command {
+        _ if let Some(handling) = handling(command) => Deed::of_message(handling, "a message"),
+        Command::Link { from, to, both, .. } => changing(&link(from, to, *both)),
+        Command::ClientLatency { client, .. } => changing(&format!("{client}'s latency")),
+        Command::DropKind { kind, lasting, .. } => {
+            let which = if *lasting {
+                "every"
+            } else {
+                "every travelling"
+            };
+            Deed::of_message(Handling::Drop, &format!("{which} {kind}"))
+        }
+        Command::DropNone => Deed::new(
+            ("stop", "stopped"),
+            "dropping messages by their kind",
+            "the network stops dropping messages by their kind".into(),
+        ),
+        _ => return None,
+    })
+}
+
+fn changing(object: &str) -> Deed {
+    Deed::new(CHANGE, object, format!("{object} changes"))
+}
+
+const fn handling(command: &Command) -> Option<Handling> {
+    Some(match *command {
+        Command::Drop { .. } => Handling::Drop,
+        Command::Hold { .. } => Handling::Hold,
+        Command::Release { .. } => Handling::Release,
+        Command::Delay { by, .. } => Handling::Delay(by),
+        Command::Duplicate { .. } => Handling::Duplicate,
+        Command::Deliver { .. } => Handling::Deliver,
+        _ => return None,
+    })
 }
 
 /// The latest acts: `S1 gets a request. Then S1 crashes.` The words tell only what was done, so they give no outcome away.
@@ -115,7 +256,7 @@ pub(crate) fn recap(run: Run<'_>) -> Option<String> {
     let mut place = run.commands.len();
     let mut clauses = repeats.rev().filter_map(|same| {
         place -= same.len();
-        let clause = recapped(&same[0].command).or_else(|| steps::faults(run, place))?;
+        let clause = recapped(run, place)?.clause();
         Some(match same.len() {
             1 => clause,
             2 => format!("{clause} twice"),
@@ -128,57 +269,21 @@ pub(crate) fn recap(run: Run<'_>) -> Option<String> {
     Some(sentence(&format!("{lead}{acts}")))
 }
 
-/// `None` for a command that the recap leaves out, or tells in the words of a figure's step.
-fn recapped(command: &Command) -> Option<String> {
-    Some(match command {
-        Command::DirectWrite { server } | Command::NamedWrite { server, .. } => {
-            format!("{server} gets a request")
-        }
-        Command::Restart { server } => format!("{server} restarts"),
-        Command::RestartAll => "all crashed servers restart".into(),
-        Command::Timers(Timers::Align) => "the election timers are aligned".into(),
-        Command::Timers(Timers::Spread) => "the election timers are spread out".into(),
-        Command::Wipe { server } => format!("{server}'s disk is wiped"),
-        Command::Disk {
-            server,
-            disk: Disk::Full,
-        } => format!("{server}'s disk fills up"),
-        Command::Disk {
-            server,
-            disk: Disk::Ok,
-        } => format!("{server}'s disk works normally"),
-        Command::Heal { from, to, both } => link(from, to, *both, "heals"),
-        Command::HealEndpoint { endpoint } => format!("{endpoint}'s links heal"),
-        Command::Hold { .. } | Command::Delay { .. } => "a message is held up".into(),
-        Command::Duplicate { .. } => "a message is duplicated".into(),
-        Command::Add { server } => format!("a new server, {server}, starts"),
-        Command::Reconfigure { voters, .. } => {
-            format!("the cluster is asked to let only {} vote", listed(voters))
-        }
-        Command::Call { client, call } => {
-            format!("{client} calls “{call}”")
-        }
-        Command::Client {
-            client,
-            action: ClientAction::Open { .. },
-        } => format!("client {client} starts"),
-        Command::Link { .. } | Command::Network { .. } | Command::ClientLatency { .. } => {
-            "the network's quality changes".into()
-        }
-        Command::Clock { .. } => "a clock is changed".into(),
-        Command::DropKind { .. } => "the network begins to drop one kind of message".into(),
-        Command::DropNone => "the network stops dropping messages by their kind".into(),
-        _ => asked(command).map(|(who, wish)| format!("{who} is asked to {wish}"))?,
-    })
-}
-
-/// All sides are named, because a server in no group keeps all its links.
-pub(super) fn partition(groups: &[Vec<Endpoint>]) -> String {
-    let [one, other] = groups else {
-        let groups: Vec<_> = groups.iter().map(|group| listed(group)).collect();
-        return format!("the network separates {}", groups.join(" from "));
-    };
-    let [few, many] = sides(one, other);
-    let (are, few, many) = (verb(few.len(), "is", "are"), listed(few), listed(many));
-    format!("{few} {are} cut off from {many}")
+/// The command at `place`, unless the recap leaves it out.
+fn recapped(run: Run<'_>, place: usize) -> Option<Deed> {
+    let command = &run.commands[place].command;
+    if is_set_up(command) || matches!(command, Command::Program { .. } | Command::OfRun { .. }) {
+        return None;
+    }
+    // A command has only the number of its message, but its fact knows the kind.
+    let of_message = handling(command).and_then(|_| {
+        let execution = &run.executions[place];
+        let records = run.moments.until(execution.last);
+        let mut own = records.take_while(|record| execution.covers(record.event));
+        own.find_map(|record| match &record.fact {
+            Fact::World(fact) => fact.deed(),
+            _ => None,
+        })
+    });
+    Some(of_message.unwrap_or_else(|| deed(command)))
 }

@@ -19,6 +19,18 @@ impl fmt::Display for Session {
     }
 }
 
+impl Session {
+    /// `its ephemeral znode /alive is deleted`.
+    pub(super) fn deletion(&self) -> String {
+        let paths: Vec<_> = (self.deleted.iter().map(|path| path.escape_debug())).collect();
+        match &paths[..] {
+            [] => "its ephemeral znodes are deleted".to_owned(),
+            [path] => format!("its ephemeral znode {path} is deleted"),
+            paths => format!("its ephemeral znodes {} are deleted", listed(paths)),
+        }
+    }
+}
+
 impl Circumstance {
     /// The reason that it gives for a record.
     pub(super) fn why(&self, record: &Record) -> Option<String> {

@@ -5,7 +5,7 @@ use super::incidents::{conflict, conflicting_leader};
 use crate::contract::gated;
 use crate::explain::Explain;
 use crate::ids::{Endpoint, Zxid};
-use crate::raft::RaftFact;
+use crate::raft::{ElectionReason, RaftFact};
 use crate::sentence::{entries, listed};
 use crate::sim::{Fact, WorldFact, laden};
 use crate::sorting::distinct;
@@ -22,7 +22,12 @@ pub(super) fn clauses(group: &Group<'_>) -> Option<Clauses> {
             (format!("commits {}", span(first, last)?), Some(why.into()))
         }
         Likeness::Campaign(..) if is_one_actor => {
-            (format!("{} (attempt {count})", last.what()), last.why())
+            let later = group.records[1..].iter();
+            let text = match 1 + later.filter(|own| !follows_pre_vote(&own.fact)).count() {
+                1 => last.what(),
+                attempts => format!("{} (attempt {attempts})", last.what()),
+            };
+            (text, last.why())
         }
         Likeness::Campaign(term, is_pre_vote) => {
             let verb = if is_pre_vote {
@@ -67,6 +72,17 @@ pub(super) fn clauses(group: &Group<'_>) -> Option<Clauses> {
         _ => return Some((format!("each of {who} {}", first.what()), None)),
     };
     Some((format!("{who} {verb}"), why))
+}
+
+/// A pre-vote and the election that it has allowed are one attempt.
+const fn follows_pre_vote(fact: &Fact) -> bool {
+    matches!(
+        fact,
+        Fact::Raft(RaftFact::StoodForElection {
+            reason: ElectionReason::PreVotes,
+            ..
+        })
+    )
 }
 
 /// What several servers do, each for a reason of its own.

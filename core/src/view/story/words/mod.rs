@@ -1,8 +1,8 @@
 //! The words of the story. They are made last, from typed rows, and nothing reads them afterwards.
 //!
 //! This file chooses the words of one fact: its own (`Explain`), the `plain` words of a key moment, or those of its
-//! `circumstance`. `groups` words facts that share a row, `incidents` and `writes` word outcomes, and `acts` words
-//! commands. `rows` puts these together for each row of the laboratory, and `steps` for each step of a figure.
+//! `circumstance`. `groups` words facts that share a row, `incidents` and `writes` word outcomes, and `acts` and
+//! `wishes` word commands. `rows` puts these together for each row of the laboratory, and `steps` for each step of a figure.
 
 pub(crate) mod acts;
 mod circumstance;
@@ -14,6 +14,7 @@ mod reasons;
 pub(crate) mod recipes;
 mod rows;
 pub(crate) mod steps;
+mod wishes;
 pub(crate) mod writes;
 
 use super::Run;
@@ -40,8 +41,6 @@ pub(crate) struct Wording<'a> {
     pub(crate) outcomes: Option<&'a Outcomes>,
     /// The acts of the script among these are told as the script's. Any other act is the reader's.
     pub(crate) executions: &'a [Execution],
-    /// Whether the run has no reader, so that every act is the script's.
-    pub(crate) is_scripted: bool,
     /// Whether a fact gets the words of a key moment.
     pub(crate) is_plain: bool,
 }
@@ -83,9 +82,8 @@ impl<'a> Wording<'a> {
     }
 
     pub(crate) fn is_scripts(self, event: EventId) -> bool {
-        self.is_scripted
-            || Execution::place_of(self.executions, event)
-                .is_some_and(|place| !self.executions[place].is_readers)
+        Execution::place_of(self.executions, event)
+            .is_some_and(|place| !self.executions[place].is_readers)
     }
 
     /// The key moments up to and with `record`, newest first.
@@ -98,7 +96,7 @@ impl<'a> Wording<'a> {
     /// The exact words of an act with its actor. `None` for any other fact.
     fn act(self, record: &Record) -> Option<String> {
         match &record.fact {
-            Fact::World(fact) => Some(fact.told_of(Some(self.actor(record)))),
+            Fact::World(fact) => Some(fact.deed()?.told_of(self.actor(record))),
             Fact::Diagnosis(finding) => finding.told_of(self.actor(record)),
             _ => None,
         }
@@ -145,9 +143,10 @@ impl<'a> Wording<'a> {
         };
         let circumstance = shown.as_ref();
         let session = match circumstance {
-            Some(Circumstance::Session(session)) => Some(*session),
+            Some(Circumstance::Session(session)) => Some(session.clone()),
             _ => self.session(record).filter(|_| self.is_plain),
         };
+        let session = session.as_ref();
         let keeps_ephemerals = settings
             .is_some_and(|run| !run.service_rules.close_deletes_ephemerals)
             && session.is_some_and(|session| session.has_ephemerals)

@@ -1,17 +1,19 @@
 //! What a key moment says to a reader who has never seen the service's notation: `A creates /app`
 //! where each step reads `A: create /app → /app`.
 
-use super::{Clauses, Wording, acts, incidents, recipes};
+use super::{Clauses, Wording, incidents, recipes, wishes};
 use crate::client::ClientFact;
 use crate::client::recipes::Progress;
 use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::raft::RaftFact;
-use crate::sentence::listed;
 use crate::server::ServerFact;
-use crate::sim::{Fact, Record, WorldFact};
+use crate::sim::{Fact, Record};
 use crate::view::story::record::news::Objection;
 use crate::view::story::record::{Campaign, Session};
 use crate::zookeeper::{Data, ErrorCode, Reply, Request, Response};
+
+/// Why a session expires, as a predicate of the leader.
+pub(super) const SILENCE: &str = "heard nothing from the client for the whole session timeout";
 
 impl Wording<'_> {
     /// What the key moments alone show of the session that a fact ends.
@@ -22,32 +24,36 @@ impl Wording<'_> {
             owner: Session::owner_among(id, self.until(record)),
             is_former: false,
             has_ephemerals: true,
+            deleted: Vec::new(),
         })
     }
 
     /// A key moment in words, where they differ from those of the step.
-    pub(super) fn plain(self, record: &Record, session: Option<Session>) -> Option<Clauses> {
+    pub(super) fn plain(self, record: &Record, session: Option<&Session>) -> Option<Clauses> {
         Some(match (&record.fact, record.who) {
-            (Fact::World(WorldFact::Partitioned { groups }), _) if let [one, other] = &groups[..] => {
-                let [few, many] = acts::sides(one, other);
-                let (few, many) = (listed(few), listed(many));
-                (format!("{} cut {few} off from {many}", self.actor(record)), None)
+            _ if let Some((campaign, winner)) = Campaign::lost_by(record) => {
+                self.defeat(record, campaign, winner)
             }
-            _ if let Some((campaign, winner)) = Campaign::lost_by(record) => self.defeat(record, campaign, winner),
             (Fact::Server(ServerFact::SessionSilent { .. }), Some(server)) => (
                 format!("{server} proposes to end {}", session?),
-                Some("it has had no news of the client for the whole session timeout".into()),
+                Some(format!("it has {SILENCE}")),
             ),
             (Fact::Server(ServerFact::SessionExpired { .. }), _) => (
-                format!("{} ends, and its ephemeral znodes are deleted", session?),
-                Some("a majority has agreed, because the leader had no news of the client for the whole session timeout".into()),
+                format!("{} ends, and {}", session?, session?.deletion()),
+                Some(format!(
+                    "a majority has committed the end of the session. Before that, the leader {SILENCE}"
+                )),
             ),
             (Fact::Client(ClientFact::Recipe { call, progress, .. }), Some(client)) => {
                 let mut own = self.until(record).filter(|own| own.who == record.who);
                 let result = recipes::result(call, *progress, record, &own)?;
                 let has_closed = own.find_map(|own| match &own.fact {
                     Fact::Client(ClientFact::Connected { .. }) => Some(false),
-                    Fact::Client(ClientFact::Answered { request: None, reply: Ok(_), .. }) => Some(true),
+                    Fact::Client(ClientFact::Answered {
+                        request: None,
+                        reply: Ok(_),
+                        ..
+                    }) => Some(true),
                     _ => None,
                 });
                 let why = match progress {
@@ -153,7 +159,11 @@ fn answered(client: ClientId, request: Option<&Request>, reply: &Reply) -> Optio
                 [] => "none".to_owned(),
                 names => names.join(", "),
             };
-            format!("{client} lists the children of {path}: {names}")
+            if sets_watch(request) {
+                format!("{client} lists the children of {path} ({names})")
+            } else {
+                format!("{client} lists the children of {path}: {names}")
+            }
         }
         (Request::Sync { .. }, Ok(_)) => {
             format!("{client} syncs: its server has caught up with the leader")
@@ -166,7 +176,21 @@ fn answered(client: ClientId, request: Option<&Request>, reply: &Reply) -> Optio
         }
         _ => return None,
     };
-    Some((news, sequel(client, request)))
+    let watch = if sets_watch(request) {
+        ", and sets a watch"
+    } else {
+        ""
+    };
+    Some((news + watch, sequel(client, request)))
+}
+
+const fn sets_watch(request: &Request) -> bool {
+    matches!(
+        request,
+        Request::Get { watch: true, .. }
+            | Request::Exists { watch: true, .. }
+            | Request::Children { watch: true, .. }
+    )
 }
 
 /// What a successful write has done: a verb that ends in `e`, and its object.
@@ -183,7 +207,7 @@ fn change(request: &Request, response: &Response) -> Option<(&'static str, Strin
         }
         _ => return None,
     };
-    Some((acts::verb_of(request)?, object))
+    Some((wishes::verb_of(request)?, object))
 }
 
 /// The words for a successful write at the time of its commit: `A creates /app`.
@@ -205,22 +229,22 @@ pub(super) fn quoted(data: Option<&Data>) -> String {
 
 /// What a successful request has set up for later.
 fn sequel(client: ClientId, request: &Request) -> Option<String> {
-    let change = match request {
+    let watched = match request {
         Request::Create { mode, .. } if mode.is_ephemeral() => {
             return Some(format!("it will be deleted when {client}'s session ends"));
         }
-        Request::Get { watch: true, .. } | Request::Exists { watch: true, .. } => "it changes next",
-        Request::Children { watch: true, .. } => "its children change next",
+        Request::Get { watch: true, .. } | Request::Exists { watch: true, .. } => "the znode",
+        Request::Children { watch: true, .. } => "the list",
         _ => return None,
     };
     Some(format!(
-        "it also sets a watch, so {client} will be told when {change}"
+        "the watch will tell {client} of the next change to {watched}"
     ))
 }
 
 fn failed(client: ClientId, request: &Request, code: ErrorCode) -> Option<String> {
     let path = request.path()?.escape_debug();
-    let verb = acts::verb_of(request)?;
+    let verb = wishes::verb_of(request)?;
     let is_open = matches!(
         code,
         ErrorCode::ConnectionLoss | ErrorCode::OperationTimeout

@@ -1,18 +1,19 @@
 //! The words of each kind of row, and the headline that comes from them.
 
-use super::plain::effect_words;
+use super::plain::{SILENCE, effect_words};
 use super::{Clauses, acts, recipes, writes};
 use crate::client::{ClientFact, ConnectionEnd};
 use crate::explain::{Explain, Weight};
 use crate::raft::{ElectionReason, RaftFact};
 use crate::sentence::{listed, verb};
 use crate::server::{CloseReason, ServerFact};
+use crate::sim::deed::Deed;
 use crate::sim::{Fact, Record};
 use crate::time::Time;
 use crate::view::story::record::news::{Detail, Incident};
 use crate::view::story::record::{Circumstance, Fate};
 use crate::view::story::rows::{Group, Reconnections, RequestRow, Row, Topic, WritesRow};
-use crate::view::story::{Run, line::about};
+use crate::view::story::{Run, line::about, substance::Substance};
 use crate::view::{
     About, Episode, LineView, News, NewsKind, Outcome, RowView, Subject, Tone, sentence,
 };
@@ -62,19 +63,48 @@ impl<'a> Run<'a> {
             Topic::Writes(writes) => self.writes(writes),
             Topic::Reconnections(group) => self.reconnections(row, group),
         };
-        if !row.unnotified.is_empty() {
-            let are = verb(row.unnotified.len(), "is", "are");
-            let clients = listed(&row.unnotified);
-            let remark = format!("{clients} {are} not told: a watch fires once");
-            let reasons: Vec<_> = episode.row.line.why.into_iter().chain([remark]).collect();
-            episode.row.line.why = Some(reasons.join(". "));
-        }
+        episode.row.line.why = self.reasons(row, episode.row.line.why.take());
         Episode {
             is_asked: row.is_asked,
             undo: row.undo,
             fact: row.fact().cloned(),
+            substance: Substance::of(row),
             inside,
             ..episode
+        }
+    }
+
+    /// All reasons of a row in their order: how it began, the reason of its own topic, and what it has not led to.
+    fn reasons(self, row: &Row<'a>, own: Option<String>) -> Option<String> {
+        let own = match own {
+            Some(votes) if self.is_won_after_timeout(row) => {
+                Some(format!("its election timer ran out, and then {votes}"))
+            }
+            own => own,
+        };
+        let unnotified = (!row.unnotified.is_empty()).then(|| {
+            let are = verb(row.unnotified.len(), "is", "are");
+            let clients = listed(&row.unnotified);
+            format!("{clients} {are} not told: a watch fires once")
+        });
+        let all = own.into_iter().chain(unnotified);
+        all.reduce(|earlier, next| format!("{earlier}. {next}"))
+    }
+
+    /// A campaign has no row once it is won, so the winner's row says how it began.
+    fn is_won_after_timeout(self, row: &Row<'a>) -> bool {
+        use ElectionReason::{NoLeader, NoMajority, PreVotes, SilentLeader};
+        if let Topic::Moments(group) = &row.topic
+            && let Fact::Raft(RaftFact::BecameLeader { .. }) = group.first().fact
+            && let Some(campaign) = self.campaign_before(group.first())
+            && let Fact::Raft(RaftFact::StoodForElection { reason, .. }) = campaign.fact
+        {
+            matches!(
+                reason,
+                SilentLeader { .. } | NoLeader | NoMajority { .. } | PreVotes
+            )
+        } else {
+            false
         }
     }
 
@@ -97,17 +127,7 @@ impl<'a> Run<'a> {
     }
 
     fn moments(self, group: &Group<'a>) -> Episode {
-        use ElectionReason::{NoLeader, NoMajority, PreVotes, SilentLeader};
-        let mut row = self.key_wording().row(group);
-        // A campaign has no row once it is won, so the winner's row says how it began.
-        if let Fact::Raft(RaftFact::BecameLeader { .. }) = group.first().fact
-            && let Some(campaign) = self.campaign_before(group.first())
-            && let Fact::Raft(RaftFact::StoodForElection { reason, .. }) = campaign.fact
-            && let SilentLeader { .. } | NoLeader | NoMajority { .. } | PreVotes = reason
-        {
-            let why = |votes| format!("its election timer ran out, and then {votes}");
-            row.line.why = row.line.why.map(why);
-        }
+        let row = self.key_wording().row(group);
         let incident = self.outcomes.incident(group.first());
         let incident = incident.filter(|incident| !incident.has_own_row());
         Episode {
@@ -178,7 +198,7 @@ impl<'a> Run<'a> {
         let actor = wording.actor(own.act);
         let (server, values) = (own.writes[0].server, writes::values(own.writes));
         let fate = writes::fate(world, own.writes, &own.fate, false);
-        let clauses = (format!("{actor} asked {server} for {values}"), Some(fate));
+        let clauses = (Deed::writing(&server, &values).told_of(actor), Some(fate));
         let mut row = wording.row(&Group::of(own.act)).saying(clauses);
         row.facts = own.writes.len();
         row.line.about.znode = writes::key(world, own.writes);
@@ -266,7 +286,13 @@ impl<'a> Run<'a> {
 fn news(incident: &Incident, records: &[&Record], line: &LineView) -> News {
     let text = match (&incident.detail, &line.why) {
         (Detail::Elected(_), _) | (_, None) => sentence(&line.text),
-        (Detail::Expired(session), Some(why)) => sentence(&format!("{session} has expired: {why}")),
+        (Detail::Expired(session), _) => {
+            let expiry = match session.deleted[..] {
+                [] => format!("{session} has expired"),
+                _ => format!("{session} has expired, and {}", session.deletion()),
+            };
+            sentence(&format!("{expiry}: the leader {SILENCE}"))
+        }
         (_, Some(why)) => sentence(&format!("{}: {why}", line.text)),
     };
     let kind = incident.kind();

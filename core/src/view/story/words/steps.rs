@@ -2,7 +2,6 @@
 
 use std::fmt::Display;
 
-use super::acts::{link, partition};
 use super::groups::again;
 use super::{Clauses, plain_line};
 use crate::concern::Applied;
@@ -10,10 +9,10 @@ use crate::explain::Explain;
 use crate::gist::FactKind;
 use crate::ids::{ClientId, Endpoint};
 use crate::script::Command;
-use crate::sentence::{listed, verb};
+use crate::sentence::listed;
+use crate::sim::deed::{Deed, Verbs, conjugate};
 use crate::sim::{DirectWrite, Fact, World, WorldFact};
 use crate::spec::Ability;
-use crate::time::Duration;
 use crate::view::NewsKind;
 use crate::view::causes::{Entry, Request, Trace, Trigger};
 use crate::view::path::commit_words;
@@ -54,40 +53,27 @@ pub(crate) enum Act<'a> {
     World(&'a WorldFact),
 }
 
-/// A verb in the singular and in the plural.
-type Verbs = (&'static str, &'static str);
-
-fn conjugate(actors: &[Endpoint], (one, many): Verbs) -> String {
-    format!("{} {}", listed(actors), verb(actors.len(), one, many))
-}
-
 impl Act<'_> {
+    fn deed(&self) -> Option<Deed> {
+        match self {
+            Self::Call(..) | Self::Write(_) => None,
+            Self::World(fact) => fact.deed(),
+        }
+    }
+
     /// The process that it stops or starts, with its verb.
     fn process(&self) -> Option<(Endpoint, Verbs)> {
-        let Self::World(fact) = self else { return None };
-        let verbs = match **fact {
-            WorldFact::Crashed { .. } => ("crashes", "crash"),
-            WorldFact::Restarted { .. } | WorldFact::ClientStarted { .. } => ("starts", "start"),
-            WorldFact::ClientKilled { .. } => ("dies", "die"),
-            WorldFact::Paused { .. } => ("is paused", "are paused"),
-            WorldFact::Resumed { .. } => ("wakes up", "wake up"),
-            WorldFact::Isolated { .. } => ("is cut off", "are cut off"),
-            WorldFact::TimerSet { rings_in, .. } if rings_in == Duration::ZERO => {
-                ("times out", "time out")
-            }
-            _ => return None,
-        };
-        Some((fact.process()?, verbs))
+        self.deed()?.subject()
     }
 
     /// Whether it stops or starts a process or a link.
     pub(crate) fn is_fault(&self) -> bool {
-        use WorldFact::{Cut, HealedAll, Partitioned, TimerSet};
-        self.process().is_some() && !matches!(self, Self::World(TimerSet { .. }))
-            || matches!(
-                self,
-                Self::World(HealedAll | Cut { .. } | Partitioned { .. })
-            )
+        use WorldFact::{Cut, HealedAll, Partitioned, Rejoined, TimerSet};
+        match self {
+            Self::World(TimerSet { .. } | Rejoined { .. }) => false,
+            Self::World(HealedAll | Cut { .. } | Partitioned { .. }) => true,
+            _ => self.process().is_some(),
+        }
     }
 
     /// Its subject and verb on the button of a step.
@@ -101,18 +87,6 @@ impl Act<'_> {
         }
     }
 
-    /// The label of a change of the network.
-    fn network_label(&self) -> Option<&'static str> {
-        Some(match self {
-            Self::World(WorldFact::HealedAll) => "The network heals",
-            Self::World(WorldFact::Partitioned { .. }) => "The network splits",
-            Self::World(WorldFact::Cut { .. }) => "Link cut",
-            Self::World(WorldFact::MessageDropped { .. }) => "Message lost",
-            Self::World(WorldFact::MessageReleased { .. }) => "Message released",
-            _ => return None,
-        })
-    }
-
     fn clause(&self) -> String {
         match *self {
             Self::Call(client, command, is_next) => {
@@ -124,20 +98,10 @@ impl Act<'_> {
                 };
                 format!("{client} {then}calls `{request}`")
             }
-            Self::Write(write) => format!("{} is asked for {}", write.server, write.assignment),
-            Self::World(WorldFact::HealedAll) => "the network heals".to_owned(),
-            Self::World(WorldFact::Cut { from, to, both }) => link(from, to, *both, "is cut"),
-            Self::World(WorldFact::Partitioned { groups }) => partition(groups),
-            Self::World(WorldFact::MessageDropped { kind, from, to, .. }) => {
-                format!("{kind} from {from} to {to} is lost")
-            }
-            Self::World(WorldFact::MessageReleased { kind, from, to, .. }) => {
-                format!("{kind} from {from} to {to} moves on")
-            }
-            Self::World(WorldFact::Requested { who, name }) => {
-                format!("{who} is asked to {}", name.replace('-', " "))
-            }
-            Self::World(fact) => fact.what(),
+            Self::Write(write) => Deed::writing(&write.server, &write.assignment).clause(),
+            Self::World(fact) => fact
+                .deed()
+                .map_or_else(|| fact.what(), |deed| deed.clause()),
         }
     }
 }
@@ -153,20 +117,6 @@ fn acts(acts: &[Act<'_>]) -> String {
         }
         only => only.concat(),
     }
-}
-
-/// What the command at `place` has done to processes or to the network, for the recap before a question.
-pub(super) fn faults(run: Run<'_>, place: usize) -> Option<String> {
-    let execution = &run.executions[place];
-    let records = run.moments.until(execution.last);
-    let mut own = records.take_while(|record| execution.covers(record.event));
-    own.find_map(|record| {
-        let Fact::World(fact) = &record.fact else {
-            return None;
-        };
-        let act = Act::World(fact);
-        (act.process().is_some() || act.network_label().is_some()).then(|| acts(&[act]))
-    })
 }
 
 /// The subjects of those acts that have the verb of the first, and that verb.
@@ -214,8 +164,11 @@ impl Step<'_> {
     /// A few words for its button.
     pub(crate) fn label(&self, actors: &[Endpoint]) -> Option<String> {
         match self {
-            Self::Acts(all) => (all.iter().find_map(Act::network_label).map(String::from))
-                .or_else(|| together(all, Act::short)),
+            Self::Acts(all) => (all
+                .iter()
+                .find_map(|act| act.deed()?.label)
+                .map(String::from))
+            .or_else(|| together(all, Act::short)),
             Self::Facts(group) => label(group),
             Self::Entry(.., stage) => Some(conjugate(actors, stage.verbs())),
             Self::Watches(_) => Some("Watches fire".into()),

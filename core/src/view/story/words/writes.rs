@@ -67,11 +67,10 @@ pub(crate) fn fate(
     fate: &Fate,
     is_headline: bool,
 ) -> String {
-    let [they, them, are, leave, copy] = [
+    let [they, them, are, copy] = [
         ("it", "they"),
         ("it", "them"),
         ("is", "are"),
-        ("leaves", "leave"),
         ("copy", "copies"),
     ]
     .map(|(one, many)| verb(writes.len(), one, many));
@@ -79,7 +78,11 @@ pub(crate) fn fate(
     let held =
         |all: &[Endpoint]| format!("{} {} {them}", listed(all), verb(all.len(), "has", "have"));
     match fate {
-        Fate::Unsent => format!("{subject} {leave} with the next {}", heartbeat(world)),
+        Fate::Unsent => {
+            let (leader, heartbeat) = (writes[0].server, heartbeat(world));
+            let object = if is_headline { subject } else { them };
+            format!("{leader} will send {object} to the other servers with its next {heartbeat}")
+        }
         Fate::Open(holders) if holders.is_empty() => {
             format!("{subject} {are} not committed so far, and no log has {them}")
         }

@@ -151,10 +151,7 @@ fn another_size_ends_a_search() {
 fn an_account_does_not_blame_the_reader_for_its_faults() {
     let script = "servers 3\nat 1ms link S1 -> S2 latency 40ms\nend 5ms";
     let account = Account::of(&quorumscope_core::script::parse(script).unwrap()).unwrap();
-    assert!(
-        account.steps[0].text.starts_with("The script"),
-        "{account:?}"
-    );
+    assert_eq!(account.steps[0].text, "The link from S1 to S2 changes.");
 }
 
 #[test]

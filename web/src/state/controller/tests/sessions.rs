@@ -109,5 +109,5 @@ fn the_line_below_the_logs_tells_a_write_that_returns() {
     ] {
         page.run(line);
     }
-    page.reads(".log-caption", "Overwritten, and back");
+    page.reads(".log-caption", "Deleted, then written again");
 }

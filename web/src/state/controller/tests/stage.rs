@@ -96,7 +96,7 @@ fn a_stale_read_has_no_tick_and_a_larger_read_quorum_prevents_it() {
     page.reads(".scenario button", "A read misses a write");
     page.wait_for(".told-line [data-outcome=stale]");
     page.see(".pi-bar[data-judgement=stale]");
-    page.reads(".feed", "The script cut S1 — S4");
+    page.reads(".feed", "The script cut the link between S1 and S4");
     assert!(!page.text(".ring").contains('✓'));
 
     let script = page.script();
