@@ -10,6 +10,7 @@
 mod catch_up;
 mod clients;
 mod commit;
+pub(crate) mod deed;
 mod diagnosis;
 mod direct;
 mod fact;
@@ -38,6 +39,7 @@ mod standstill;
 mod systems;
 #[cfg(test)]
 mod tests;
+pub(crate) mod values;
 mod world;
 mod zookeeper;
 

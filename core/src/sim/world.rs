@@ -48,8 +48,8 @@ pub(crate) struct Past {
     pub(crate) commit: (u64, u64),
     /// The clients' sessions whose expiry a server has applied. A tree does not show how a session has ended.
     pub(super) expired: Vec<crate::ids::SessionId>,
-    /// The latest sessions that owned a znode when a leader found them silent.
-    pub(crate) silent_owners: std::collections::VecDeque<crate::ids::SessionId>,
+    /// The latest sessions that owned a znode when a leader found them silent, each with its znodes if they are few.
+    pub(crate) silent_owners: std::collections::VecDeque<(crate::ids::SessionId, Arc<[Arc<str>]>)>,
     /// A server that has skipped a client's write, with the numbers of that write and of the write that it applied instead.
     pub(crate) skipped_write: Option<(ServerId, i32, i32)>,
     /// The event of the latest request, and its server before each compaction in that event. A request completes several
@@ -57,6 +57,8 @@ pub(crate) struct Past {
     pub(crate) uncompacted: Vec<std::sync::Arc<(EventId, Node)>>,
     /// The latest writes that were refused for their version, the newest first.
     pub(super) conflicts: Arc<std::collections::VecDeque<super::zookeeper::conflicts::Conflict>>,
+    /// The first values that commands have asked to store.
+    pub(crate) values: super::values::Values,
     /// Whether an operator has written a configuration file, which can split the cluster in two.
     pub(crate) has_files: bool,
     /// The latest packet that was lost while it waited for its link.

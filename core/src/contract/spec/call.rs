@@ -17,6 +17,9 @@ pub struct Signature {
     pub text: &'static str,
     /// An example that begins with the name.
     pub example: &'static str,
+    /// The words for an operation in a sentence: `delete`, for `del`. A positional argument takes the place of its
+    /// parameter's name in these words, or else follows them.
+    pub(crate) wording: &'static str,
     /// Refuses arguments that have the right types but make no sense, alone or together.
     pub(crate) check: fn(&Call) -> Result<(), Mistake>,
 }
@@ -124,6 +127,7 @@ impl Signature {
             params,
             text,
             example,
+            wording: name,
             check: |_| Ok(()),
         }
     }
@@ -131,6 +135,11 @@ impl Signature {
     /// The same row with a check, which the parser runs on every call.
     pub(crate) const fn checked(self, check: fn(&Call) -> Result<(), Mistake>) -> Self {
         Self { check, ..self }
+    }
+
+    /// The same row for an operation whose name is no English verb.
+    pub(crate) const fn worded(self, wording: &'static str) -> Self {
+        Self { wording, ..self }
     }
 
     /// How it is written: `get KEY [END] [--rev NUMBER]`.
@@ -188,6 +197,11 @@ impl Param {
     /// An option without a value.
     pub const fn flag(name: &'static str) -> Self {
         Self::option(name, Type::Flag)
+    }
+
+    /// Whether its argument is data that the service stores, and not a name or a number.
+    pub(crate) fn is_value(&self) -> bool {
+        ["VALUE", "TEXT"].contains(&self.name)
     }
 
     fn usage(&self) -> String {
@@ -285,6 +299,19 @@ impl Call {
             Some(Argument::Calls(calls)) => calls,
             _ => &[],
         }
+    }
+
+    /// The values that it and its nested calls name, without their keys.
+    pub(crate) fn values(&self) -> Vec<&str> {
+        let mut values = Vec::new();
+        for (param, argument) in self.signature.params.iter().zip(&self.arguments) {
+            match argument {
+                Some(Argument::Text(text)) if param.is_value() => values.push(text.as_str()),
+                Some(Argument::Calls(calls)) => values.extend(calls.iter().flat_map(Self::values)),
+                _ => {}
+            }
+        }
+        values
     }
 
     /// Its arguments that are texts, such as keys and values.
