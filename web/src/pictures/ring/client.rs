@@ -127,6 +127,11 @@ fn under(operation: &OperationView, action: &str, data: Option<&str>, fits: usiz
         _ => "✗",
     };
     let text = shortened(action, fits - 2);
+    // A last ellipsis says that a request waits, so a finished one without a mark loses its middle instead.
+    if mark.is_empty() && text.ends_with('…') {
+        let end: String = action.chars().skip(action.chars().count() - 2).collect();
+        return text + &end;
+    }
     if text.ends_with(mark) {
         return text;
     }
@@ -260,6 +265,20 @@ mod tests {
         ] {
             assert_eq!(below(&format!("client A {line}")), expected, "{line}");
         }
+    }
+
+    #[test]
+    fn a_finished_operation_without_a_verdict_does_not_look_pending() {
+        let mut player = Player::open("").unwrap();
+        player.run("client A create /app").unwrap();
+        player.run("until client A idle").unwrap();
+        let view = player.view(&Scope::default());
+        let mut operation = view.clients[0].operations[0].clone();
+        operation.verdict = None;
+        assert_eq!(
+            under(&operation, "put colour green", None, 13),
+            "put colour…en"
+        );
     }
 
     #[test]
