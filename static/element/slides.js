@@ -52,6 +52,7 @@ async function capture({ scope, show }, numbers) {
   const cover = Object.assign(division("slides-cover"), { role: "status" });
   const slides = [];
   scope.append(cover);
+  scope.classList.add("making-slides");
   try {
     for (const number of numbers) {
       cover.textContent = `Making slide ${slides.length + 1} of ${numbers.length}…`;
@@ -64,6 +65,7 @@ async function capture({ scope, show }, numbers) {
     }
   } finally {
     cover.remove();
+    scope.classList.remove("making-slides");
     show();
   }
   return slides;

@@ -34,14 +34,10 @@ const BROWSER: [&str; 6] = [
 ];
 
 /// The only such imports in `state`, none of them in the controller. Released types have Yew's `Callback` and `AttrValue`,
-/// which need no browser. `browser/fake.rs` stands in for the clocks and the storage.
-const ALLOWED: [(&str, &str); 9] = [
+/// which need no browser. `browser/fake.rs` stands in for the date and the storage.
+const ALLOWED: [(&str, &str); 5] = [
     ("beside.rs", "use yew::Callback;"),
     ("snapshot.rs", "use yew::AttrValue;"),
-    ("disaster.rs", "use crate::browser::frames::millis;"),
-    ("disaster.rs", "use crate::browser::clock;"),
-    ("sweep.rs", "use crate::browser::clock;"),
-    ("model/opening.rs", "use crate::browser::clock;"),
     ("library/mod.rs", "use crate::browser::{Date, Math};"),
     ("library/mod.rs", "use crate::browser::storage::Store;"),
     (

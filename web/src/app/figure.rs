@@ -15,6 +15,7 @@ use crate::input::intent::Intent;
 use crate::menus::offers::Offer;
 use crate::menus::{cluster, server};
 use crate::panels::changed_rules;
+use crate::panels::guide::Fold;
 use crate::panels::lesson::Lesson;
 use crate::panels::menu::ContextMenu;
 use crate::panels::notice::{NoticeBar, warning_bar};
@@ -29,7 +30,7 @@ use crate::pictures::diagram::TimeDiagram;
 use crate::pictures::log::LogGrid;
 use crate::pictures::registry::Room;
 use crate::pictures::ring::Stage;
-use crate::state::action::{Action, Favourite};
+use crate::state::action::{Action, Favourite, GuideKind};
 use crate::state::model::Model;
 
 /// The whole figure.
@@ -52,6 +53,10 @@ pub(crate) fn figure(screen: &Screen, model: &Model, parts: Parts, offers_reques
             .any(|picture| picture.room != Room::Tables);
     let has_others = has_picture || parts.board || parts.time || parts.tree || parts.story;
     let is_pair = FULL && parts.ring && screen.inside.shown.view.is_some() && !has_others;
+    let has_log = parts.log && screen.view.scene.is_none();
+    let has_board = FULL && pictures::board(screen).is_some();
+    let has_rooms = has_picture || screen.sweep.is_shown || parts.time || parts.tree || parts.story;
+    let has_column = parts.ring && !is_pair && !has_board && (has_rooms || has_log);
     let class = classes!(
         "figure",
         performance.map(|_| "directed"),
@@ -73,15 +78,15 @@ pub(crate) fn figure(screen: &Screen, model: &Model, parts: Parts, offers_reques
                 if model.player().is_edited() {
                     { changed_rules::behaviour_notice(model) }
                 }
-                { for model.disaster.as_ref().map(|disaster| disaster::guide(disaster, model, on)) }
+                { for model.disaster.as_ref().map(|disaster| disaster::guide(disaster, model, Fold::of(GuideKind::Lesson, desk, model, on), on)) }
             }
             if !shown.notes.is_empty() || shown.waiting.is_some() || shown.quiz.is_some() {
                 <Lesson shown={shown.clone()} {playing} on={on.clone()} />
             }
             if parts.state || performance.is_some() {
-                <StateLine shown={shown.clone()} on={on.clone()} clients={performance.is_none() && parts.tree && !(parts.clients || parts.history || parts.disk || parts.revisions)} />
+                <StateLine shown={shown.clone()} on={on.clone()} />
             }
-            <div class={classes!("parts", is_pair.then_some("ring-and-inside"))}>
+            <div class={classes!("parts", is_pair.then_some("ring-and-inside"), has_column.then_some("ring-and-column"))}>
                 { if FULL { pictures::with_board(screen, super::inside::around(screen, stage)) } else { stage } }
                 { below(screen, parts) }
             </div>

@@ -5,6 +5,7 @@ use quorumscope_core::spec::Ability;
 use yew::prelude::*;
 
 use super::lower_pane::{hidden_diagram, log_ends, lower};
+use super::narration::Narration;
 use super::pictures;
 use super::screen::Screen;
 use super::side_by_side;
@@ -23,7 +24,6 @@ use crate::panels::data::clients::ClientsView;
 use crate::panels::data::{self, Data};
 use crate::panels::header::Header;
 use crate::panels::inspector::Inspector;
-use crate::panels::lesson::LessonGuide;
 use crate::panels::menu::ContextMenu;
 use crate::panels::notice::{NoticeBar, warning_bar};
 use crate::panels::runs::RefusalNotice;
@@ -31,7 +31,6 @@ use crate::panels::state_line::{StateLine, Tries};
 use crate::panels::story::Story;
 use crate::panels::tabs::Tabs;
 use crate::panels::transport::Transport;
-use crate::panels::{changed_rules, disaster, guide};
 use crate::pictures::ring::{Stage, Ticker, explained};
 use crate::state::action::{Action, Tab};
 use crate::state::desk::{Desk, Dialog, Refusal};
@@ -60,6 +59,7 @@ pub(crate) fn page(screen: &Screen, model: &Model) -> Html {
         screen.snapshot.has_open_question.then_some("unanswered"),
         screen.snapshot.quiz.as_ref().map(|_| "has-quiz"),
         screen.snapshot.leads_with_harm.then_some("has-harm"),
+        Narration::new(screen, model).classes(),
     );
     let says = (desk.menu.as_ref()).and_then(|menu| explained(&screen.snapshot.view, &menu.target));
     let pane = if screen.desk.in_clients_view {
@@ -102,7 +102,7 @@ pub(crate) fn page(screen: &Screen, model: &Model) -> Html {
             } }
             <Divider split={Split::PANELS} stores={screen.stores()} />
             if screen.is_first_frame {
-                <aside class="room-panels">{ narration(screen, model) }</aside>
+                <aside class="room-panels">{ Narration::new(screen, model).draw() }</aside>
             } else {
                 <ContextProvider<Programs> context={Programs::of(model.player().world())}>
                     { super::inside::around(screen, panels(screen, model)) }
@@ -237,26 +237,6 @@ fn key(protocol: Protocol) -> Option<&'static str> {
     }
 }
 
-/// The head of the story's column, which tells every kind of lesson.
-fn narration(screen: &Screen, model: &Model) -> Html {
-    let (shown, on) = (&screen.snapshot, &screen.on);
-    html! {
-        <div class="narration">
-            { changed_rules::notices(model, on) }
-            if let Some(disaster) = &model.disaster {
-                { disaster::guide(disaster, model, on) }
-            } else if let Some(progress) = &shown.example {
-                { guide::example(progress, on) }
-            } else {
-                <LessonGuide shown={shown.clone()} playing={model.playback.playing} scenario={screen.desk.scenario} on={on.clone()} />
-            }
-            if !shown.has_open_question {
-                { guide::violations(&shown.view, on) }
-            }
-        </div>
-    }
-}
-
 fn panels(screen: &Screen, model: &Model) -> Html {
     let desk = &screen.desk;
     let on = screen.on.clone();
@@ -307,7 +287,7 @@ fn panels(screen: &Screen, model: &Model) -> Html {
     );
     html! {
         <aside {class} aria-label="Panels">
-            { narration(screen, model) }
+            { Narration::new(screen, model).draw() }
             <Tabs tab={desk.tab} compares={screen.beside.is_some()} serves={has_clients} inspects={desk.selected.is_some()} on={screen.on.clone()}>
                 if desk.tab == Tab::Story {
                     <button type="button" class="every" aria-pressed={every.to_string()} onclick={screen.on_every.clone()}>{ "Every event" }</button>

@@ -9,6 +9,7 @@ pub mod listeners;
 #[cfg(feature = "full")]
 pub mod live;
 mod lower_pane;
+mod narration;
 mod pictures;
 mod present;
 pub mod root;

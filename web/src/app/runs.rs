@@ -11,7 +11,10 @@ impl Handle {
     /// Keeps each run that another replaces: in the browser's storage if `stores`, and else in memory.
     #[wasm_bindgen(js_name = keepRuns)]
     pub fn keep_runs(&self, stores: bool) {
-        self.shell.model.borrow_mut().keep_runs(stores);
+        self.shell
+            .model
+            .borrow_mut()
+            .keep_runs(stores, crate::browser::clock);
     }
 
     /// Returns to the run that the tab's history names; with `needs_source`, only if it began with this run's script.

@@ -2,17 +2,22 @@
 
 use quorumscope_core::raft::Harm;
 use quorumscope_core::script::Script;
-use quorumscope_core::search::{AccountStep, StepRole};
+use quorumscope_core::search::{Account, AccountStep, StepRole};
 use yew::prelude::*;
 
-use super::guide::{Guide, button, step};
+use super::guide::{Fold, Guide, button, step};
 use super::parts::clock;
 use crate::state::action::Action;
 use crate::state::disaster::{Disaster, Stage, Wish};
 use crate::state::model::Model;
 use crate::state::what_if::{Prediction, WhatIf};
 
-pub(crate) fn guide(disaster: &Disaster, model: &Model, on: &Callback<Action>) -> Html {
+pub(super) const UNSAFE: &str = "How the run goes wrong";
+pub(super) const CORRECT_REPLAY: &str = "Replay with the correct rule";
+/// Of a longer account, only so many of the last steps are listed, and the step to blame.
+const MAX_STEPS: usize = 16;
+
+pub(crate) fn guide(disaster: &Disaster, model: &Model, fold: Fold, on: &Callback<Action>) -> Html {
     let runs = match disaster.runs {
         1 => "1 run".to_owned(),
         runs => format!("{runs} runs"),
@@ -49,7 +54,7 @@ pub(crate) fn guide(disaster: &Disaster, model: &Model, on: &Callback<Action>) -
         ),
         Stage::Found { run, has_rule } => {
             let title = match harm {
-                Some(Harm::Unsafe) => "How the run goes wrong",
+                Some(Harm::Unsafe) => UNSAFE,
                 Some(Harm::Stuck) => "How the cluster gets stuck",
                 None if *has_rule => "With the correct rule, no harm is done",
                 None => "The shortest disaster that was found",
@@ -57,7 +62,7 @@ pub(crate) fn guide(disaster: &Disaster, model: &Model, on: &Callback<Action>) -
             let label = if *has_rule {
                 "Replay with the broken rule"
             } else {
-                "Replay with the correct rule"
+                CORRECT_REPLAY
             };
             let replay = Action::Disaster(Wish::Play {
                 has_rule: !has_rule,
@@ -88,7 +93,7 @@ pub(crate) fn guide(disaster: &Disaster, model: &Model, on: &Callback<Action>) -
         </>
     };
     html! {
-        <Guide class={classes!("disaster", is_left.then_some("left"))} {title} next={Some(next)}>
+        <Guide {fold} class={classes!("disaster", is_left.then_some("left"))} {title} next={Some(next)}>
             { body }
             { for predicted.map(|(_, text)| html! { <p class="predicted">{ format!("{opening} {text}{verdict}.") }</p> }) }
         </Guide>
@@ -101,6 +106,11 @@ fn steps(disaster: &Disaster, run: &Script, model: &Model, on: &Callback<Action>
         let lines = (1..).zip(&run.steps);
         return html! { <ol class="commands" translate="no" tabindex="0">{ for lines.map(|(number, line)| step(number, Classes::new(), line.value.to_string().into())) }</ol> };
     };
+    account_steps(account, model, on)
+}
+
+/// A click on a step goes to its instant.
+pub(super) fn account_steps(account: &Account, model: &Model, on: &Callback<Action>) -> Html {
     let told = |(number, told): (usize, &AccountStep)| {
         let role = match told.role {
             StepRole::Plain => None,
@@ -118,5 +128,17 @@ fn steps(disaster: &Disaster, run: &Script, model: &Model, on: &Callback<Action>
         let is_ahead = time > model.player().now();
         step(number, classes!(role, is_ahead.then_some("ahead")), content)
     };
-    html! { <ol class="account" aria-label="Steps">{ for (1..).zip(&account.steps).map(told) }</ol> }
+    let numbered: Vec<_> = (1..).zip(&account.steps).collect();
+    let (earlier, last) = numbered.split_at(numbered.len().saturating_sub(MAX_STEPS));
+    let marked = earlier
+        .iter()
+        .rfind(|(_, told)| told.role != StepRole::Plain);
+    html! {
+        <>
+            if earlier.len() > usize::from(marked.is_some()) {
+                <p>{ "This run is long, so some of its earlier steps are left out." }</p>
+            }
+            <ol class="account" aria-label="Steps">{ for marked.into_iter().chain(last).copied().map(told) }</ol>
+        </>
+    }
 }

@@ -2,16 +2,40 @@
 //!
 //! `lesson` fills it for a scenario, and `disaster` for a search. Examples and violations are told here.
 
+use quorumscope_core::search::Account;
 use quorumscope_core::view::{View, ViolationView, sentence};
 use yew::prelude::*;
 
+use super::disaster::{CORRECT_REPLAY, UNSAFE, account_steps};
 use super::parts::clock;
 use crate::menus::examples::Progress;
-use crate::state::action::Action;
+use crate::state::action::{Action, GuideKind};
+use crate::state::desk::Desk;
+use crate::state::disaster::Wish;
+use crate::state::model::Model;
 use crate::widgets::words::coded;
+
+/// Whether a guide is open, and the action that changes that.
+#[derive(Clone, PartialEq)]
+pub(crate) struct Fold {
+    guide: GuideKind,
+    pub(crate) is_open: bool,
+    on: Callback<Action>,
+}
+
+impl Fold {
+    pub(crate) fn of(guide: GuideKind, desk: &Desk, model: &Model, on: &Callback<Action>) -> Self {
+        Self {
+            guide,
+            is_open: !desk.is_folded(guide, model.number()),
+            on: on.clone(),
+        }
+    }
+}
 
 #[derive(Properties, PartialEq)]
 pub(super) struct GuideProps {
+    pub(super) fold: Fold,
     pub(super) class: Classes,
     pub(super) title: AttrValue,
     pub(super) children: Html,
@@ -23,11 +47,11 @@ pub(super) struct GuideProps {
 /// A click on the title folds the steps away, and leaves the run as it is.
 #[function_component]
 pub(super) fn Guide(props: &GuideProps) -> Html {
-    // The reader's choice holds for one title, so the next scenario opens unfolded.
-    let folded = use_state(|| None);
-    let title = props.title.clone();
-    let is_open = folded.as_ref() != Some(&title);
-    let onclick = move |_: MouseEvent| folded.set(is_open.then(|| title.clone()));
+    let Fold { guide, is_open, .. } = props.fold;
+    let onclick = props
+        .fold
+        .on
+        .reform(move |_: MouseEvent| Action::Fold(guide));
     html! {
         <section class={classes!("guide", props.class.clone(), is_open.then_some("open"))}>
             <h2><button type="button" aria-expanded={is_open.to_string()} {onclick}>{ &props.title }</button></h2>
@@ -52,7 +76,7 @@ pub(super) fn button(
 }
 
 /// An example's acts are its steps, and the next act is a button.
-pub(crate) fn example(progress: &Progress, on: &Callback<Action>) -> Html {
+pub(crate) fn example(progress: &Progress, fold: Fold, on: &Callback<Action>) -> Html {
     let steps = progress.example.labels().enumerate().map(|(place, label)| {
         let act = progress.next.as_ref().filter(|_| place == progress.done);
         let lines = act.map(|act| act.line.clone());
@@ -67,24 +91,30 @@ pub(crate) fn example(progress: &Progress, on: &Callback<Action>) -> Html {
         step(place + 1, classes!(is_ahead.then_some("ahead")), content)
     });
     html! {
-        <Guide class="example" title={progress.example.name}>
+        <Guide {fold} class="example" title={progress.example.name}>
             <p>{ progress.example.about }</p>
             <ol aria-label="What to try">{ for steps }</ol>
         </Guide>
     }
 }
 
-/// Each violated property is a step, with the facts that clash.
-pub(crate) fn violations(view: &View, on: &Callback<Action>) -> Html {
+/// The steps that have led to the harm, if there is an `account`, and each violated property with the facts that clash.
+pub(crate) fn violations(
+    view: &View,
+    account: Option<&Account>,
+    model: &Model,
+    fold: Fold,
+    on: &Callback<Action>,
+) -> Html {
     let firsts = view.invariants.iter().filter_map(|lamp| {
         let mut all = view.violations.iter();
         Some((lamp.title, all.find(|one| one.invariant == lamp.name)?))
     });
     let mut firsts: Vec<_> = firsts.collect();
     firsts.sort_by_key(|(_, violation)| violation.event);
-    let Some((_, first)) = firsts.first() else {
+    if firsts.is_empty() && account.is_none() {
         return Html::default();
-    };
+    }
     let visit = |&ViolationView { time, event, .. }: &ViolationView| {
         let on = on.clone();
         move |_: MouseEvent| {
@@ -102,10 +132,29 @@ pub(crate) fn violations(view: &View, on: &Callback<Action>) -> Html {
         };
         step(number, classes!("clash", "harm"), content)
     });
-    let next = html! { <button type="button" class="primary" onclick={visit(first)}>{ "Show the causes" }</button> };
+    let clashes = html! { <div role="alert"><ol>{ for steps }</ol></div> };
+    let offers_replay = model.offers_correct_replay();
+    let next = html! {
+        <>
+            if offers_replay {
+                { button("primary", CORRECT_REPLAY, Action::Disaster(Wish::Play { has_rule: true }), on) }
+            }
+            if let Some((_, first)) = firsts.first() {
+                <button type="button" class={(!offers_replay).then_some("primary")} onclick={visit(first)}>{ "Show the causes" }</button>
+            }
+        </>
+    };
+    let title = account.map_or("What went wrong", |_| UNSAFE);
     html! {
-        <Guide class="clashes" title="What went wrong" next={Some(next)}>
-            <div role="alert"><ol>{ for steps }</ol></div>
+        <Guide {fold} class={classes!("clashes", account.map(|_| "told"))} {title} next={Some(next)}>
+            if let Some(account) = account {
+                { account_steps(account, model, on) }
+                if !firsts.is_empty() {
+                    <details><summary>{ "Violated properties" }</summary>{ clashes }</details>
+                }
+            } else {
+                { clashes }
+            }
         </Guide>
     }
 }

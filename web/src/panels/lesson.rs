@@ -4,7 +4,7 @@ use quorumscope_core::history::{Lesson as Place, Note, Prediction, Quiz, Waiting
 use quorumscope_core::script::Choice;
 use yew::prelude::*;
 
-use super::guide::{Guide, button, step};
+use super::guide::{Fold, Guide, button, step};
 use crate::fixed::Fixed;
 use crate::state::action::Action;
 use crate::state::scenarios;
@@ -95,7 +95,7 @@ pub fn Lesson(props: &LessonProps) -> Html {
         return quiz_panel(quiz, props);
     }
     html! {
-        if !shown.notes.is_empty() || shown.waiting.is_some() {
+        if has_words(shown) {
             <div class="lesson" role="region" aria-label="Lesson">
                 <div class="words" aria-live="polite">
                     { for title(shown).map(|title| html! { <h2>{ title }</h2> }) }
@@ -108,14 +108,30 @@ pub fn Lesson(props: &LessonProps) -> Html {
     }
 }
 
+#[derive(Properties, PartialEq)]
+pub(crate) struct LessonGuideProps {
+    pub(crate) lesson: LessonProps,
+    pub(crate) fold: Fold,
+}
+
+/// Whether the script tells or asks anything now.
+pub(crate) fn has_words(shown: &Snapshot) -> bool {
+    !shown.notes.is_empty() || shown.waiting.is_some()
+}
+
 /// The same words in the laboratory's column, below the steps that have led to them.
 #[function_component]
-pub(crate) fn LessonGuide(props: &LessonProps) -> Html {
+pub(crate) fn LessonGuide(
+    LessonGuideProps {
+        lesson: props,
+        fold,
+    }: &LessonGuideProps,
+) -> Html {
     let (shown, on) = (&props.shown, &props.on);
     if let Some(quiz) = &shown.quiz {
         return quiz_panel(quiz, props);
     }
-    if shown.notes.is_empty() && shown.waiting.is_none() {
+    if !has_words(shown) {
         return Html::default();
     }
     let number = shown.lesson.map_or(0, |place| place.part).max(1);
@@ -126,7 +142,7 @@ pub(crate) fn LessonGuide(props: &LessonProps) -> Html {
     });
     let class = classes!("lesson", is_left(shown).then_some("left"));
     html! {
-        <Guide {class} title={title(shown).unwrap_or("Steps").to_owned()} next={Some(buttons(props))}>
+        <Guide fold={fold.clone()} {class} title={title(shown).unwrap_or("Steps").to_owned()} next={Some(buttons(props))}>
             if is_left(shown) {
                 { words(shown) }
             } else {
@@ -144,7 +160,7 @@ fn title(shown: &Snapshot) -> Option<&str> {
     Some(&shown.notes.iter().rfind(|note| note.is_title)?.text)
 }
 
-fn is_left(shown: &Snapshot) -> bool {
+pub(crate) fn is_left(shown: &Snapshot) -> bool {
     shown.lesson.is_some_and(|place| place.is_left)
 }
 

@@ -23,7 +23,7 @@ pub struct StateProps {
     pub shown: Fixed<Snapshot>,
     /// What the reader wants.
     pub on: Callback<Action>,
-    /// Whether the sentences about clients come first.
+    /// Whether the sentences about clients come first. Only callers from outside set this, because the controller has ranked the state line.
     #[prop_or_default]
     pub clients: bool,
 }

@@ -225,7 +225,8 @@ fn Row(props: &RowProps) -> Html {
     use_effect_with(is_open, {
         let node = node.clone();
         move |_| {
-            let moved = clicked.take().zip(top(&node)).map(|(was, is)| is - was);
+            // Measuring forces a layout, so only the row that was clicked is measured.
+            let moved = clicked.take().and_then(|was| Some(top(&node)? - was));
             let row = node.cast::<Element>();
             let feed = row.and_then(|row| row.closest(".feed").ok().flatten());
             if let Some((feed, moved)) = feed.zip(moved) {

@@ -173,6 +173,18 @@ pub enum Action {
     /// Present the run, or make slides of it.
     #[doc(hidden)]
     Present(super::lecture::Wish),
+    /// Fold a guide in the story's column away, or unfold it.
+    #[doc(hidden)]
+    Fold(GuideKind),
+}
+
+/// The two guides that the story's column can hold at once.
+#[doc(hidden)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum GuideKind {
+    /// The guide of a scenario, an example or a search.
+    Lesson,
+    Violation,
 }
 
 /// What the reader asks of the run as a document.

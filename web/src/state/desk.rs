@@ -6,7 +6,7 @@ use quorumscope_core::explain::Weight;
 use quorumscope_core::ids::{EventId, ServerId};
 use quorumscope_core::view::{About, LineView, Tone};
 
-use super::action::Tab;
+use super::action::{GuideKind, Tab};
 use super::draft::Draft;
 use super::given::StartingState;
 use super::log_window::LogWindow;
@@ -73,6 +73,8 @@ pub struct Desk {
     pub(crate) legend: bool,
     /// Whether the story tells the steps of the protocol, too.
     pub(crate) every_event: bool,
+    /// The guides that the reader has folded away, each with the number of its run. The next run opens unfolded.
+    folded: Vec<(GuideKind, u32)>,
 }
 
 /// A menu, where it was asked for.
@@ -218,7 +220,19 @@ impl Desk {
             in_clients_view: false,
             legend: false,
             every_event: false,
+            folded: Vec::new(),
         }
+    }
+
+    pub(crate) fn is_folded(&self, guide: GuideKind, run: u32) -> bool {
+        self.folded.contains(&(guide, run))
+    }
+
+    /// Folds a guide away, or unfolds it.
+    pub(crate) fn fold(&mut self, guide: GuideKind, run: u32) {
+        let was_folded = self.is_folded(guide, run);
+        self.folded.retain(|(other, _)| *other != guide);
+        self.folded.extend((!was_folded).then_some((guide, run)));
     }
 
     pub(crate) const fn selected_server(&self) -> Option<ServerId> {

@@ -11,8 +11,6 @@ use super::draft::modernize;
 use super::model::{Complaint, Met, Model};
 use super::playback::Speed;
 use super::what_if::Prediction;
-use crate::browser::clock;
-use crate::browser::frames::millis;
 
 /// How long one slice takes, in milliseconds: half a frame.
 const SLICE_MS: f64 = 8.0;
@@ -50,8 +48,10 @@ pub struct Disaster {
     pub stage: Stage,
     /// The run that was there before.
     pub(super) before: Met,
-    /// Set for a variant, and for every search of **What if…**. Such a search has a limit, and tells its result in steps.
+    /// Set for a variant, and for every search of **What if…**. Such a search has a limit.
     pub(crate) prediction: Option<Prediction>,
+    /// Whether the run that is found is told in steps. A figure lists its commands instead, unless it has a variant.
+    tells_steps: bool,
     pub(crate) account: Option<Account>,
 }
 
@@ -74,12 +74,32 @@ pub enum Stage {
 }
 
 impl Disaster {
+    /// The model's own run up to its harm, as if a search had found it. `None` if nothing is violated.
+    pub(crate) fn of_run(model: &Model) -> Option<Self> {
+        Some(Self {
+            runs: 0,
+            stage: Stage::Found {
+                run: Account::script_until_harm(model.player())?,
+                has_rule: false,
+            },
+            before: model.met(),
+            prediction: None,
+            tells_steps: true,
+            account: None,
+        })
+    }
+
+    /// Whether the run that was found is played with the correct rule.
+    pub(crate) const fn has_rule(&self) -> bool {
+        matches!(self.stage, Stage::Found { has_rule: true, .. })
+    }
+
     pub(crate) fn is_searching(&self) -> bool {
         matches!(&self.stage, Stage::Searching { search, .. } if !search.is_exhausted())
     }
 
     /// Searches for one slice. Whether there is more to do.
-    pub(crate) fn go_on(&mut self) -> bool {
+    pub(crate) fn go_on(&mut self, clock: impl Fn() -> f64) -> bool {
         let deadline = clock() + SLICE_MS;
         while clock() < deadline {
             let Stage::Searching { search, steps } = &mut self.stage else {
@@ -130,8 +150,7 @@ impl Disaster {
         let (Some(first), Some(last)) = (times.first(), times.last()) else {
             return Speed::TEACHING;
         };
-        let lasts = millis(*last + LEAD_IN) - millis(*first);
-        Speed::Scaled((lasts / WATCHED).log10())
+        speed_for((*last + LEAD_IN).since(*first))
     }
 
     /// Ends it. What was found gives way to the run that was there before.
@@ -152,7 +171,7 @@ impl Disaster {
         } else {
             (run.clone(), Account::of)
         };
-        self.account = self.prediction.and_then(|_| tell(run));
+        self.account = self.tells_steps.then(|| tell(run)).flatten();
         // The reader may play on after the harm.
         script
             .steps
@@ -169,6 +188,22 @@ impl Disaster {
             model.set_speed(self.speed());
         }
     }
+
+    /// Rewinds a run with steps to shortly before its first step, and plays it to its last. Returns the speed that suits it.
+    pub(crate) fn replay(&self, model: &mut Model) -> Option<Speed> {
+        let account = self.account.as_ref()?;
+        let first = account.steps.first()?.time;
+        let start = Time::ZERO + first.since(Time::ZERO).saturating_sub(LEAD_IN);
+        model.seek(start);
+        model.play_until(account.end);
+        Some(speed_for(account.end.since(start)))
+    }
+}
+
+/// The speed at which so much simulated time takes [`WATCHED`].
+fn speed_for(length: Duration) -> Speed {
+    let millis = u32::try_from(length.as_millis()).unwrap_or(u32::MAX);
+    Speed::Scaled((f64::from(millis.max(1)) / WATCHED).log10())
 }
 
 /// Gives `model` a new search. With a prediction, it is a search of **What if…**, which goes on to visible harm.
@@ -193,12 +228,14 @@ pub(crate) fn start(model: &mut Model, prediction: Option<Prediction>) -> Result
         None => search,
     };
     model.pause();
+    let tells_steps = prediction.is_some() || model.keeping.is_some();
     let last = model.disaster.take();
     let before = last.map_or_else(|| model.met(), |last| last.before);
     model.disaster = Some(Disaster {
         runs: 0,
         before,
         prediction,
+        tells_steps,
         account: None,
         stage: Stage::Searching {
             search: Box::new(search),

@@ -1,7 +1,10 @@
-//! Puts the outcome of the last act, or what the reader has selected, at the head of the state line.
+//! The state line and its headline. Each source offers a [`Candidate`], and only [`rank`] decides between them.
+//!
+//! The sources that speak of the run's outcomes are here, too: the latest news, the reader's choice, and the verdict.
 
 use quorumscope_core::history::Player;
 use quorumscope_core::ids::Endpoint;
+use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::view::{
     About, Episode, News, NewsKind, Outcome, Part, PathView, Sentence, StepKind, Topic, Urgency,
     View, sentence,
@@ -13,13 +16,114 @@ use super::pace::last_act;
 use super::playback::{Playback, READING_MS};
 use crate::input::intent::Target;
 
-/// What the first sentence of the state line is about.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Head {
-    /// Something that the reader has just picked or requested.
-    Chosen,
+/// What a candidate speaks of. A later source outranks an earlier one.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Source {
+    /// What the cluster waits for.
+    Cluster,
+    /// The same for the clients' view.
+    Clients,
+    /// The same for the keys of etcd, or the files of Chubby.
+    Service,
+    /// What the reader's last act has led to so far.
+    Progress,
+    /// The outcome of that act.
     Outcome,
-    Routine,
+    /// Something that the reader has just selected or requested.
+    Chosen,
+    /// A picture with a state line of its own.
+    Picture,
+    /// The state with the subject of a figure first.
+    Subject,
+    /// In Present, what the clients have shown in this step.
+    Lesson,
+    /// A violation, or the end of a search's run.
+    Verdict,
+    /// The plot of a sweep, behind which the run is out of sight.
+    Sweep,
+    /// A path that the reader has picked.
+    Path,
+    /// The title of a lecture, while its scene is set up.
+    Title,
+    /// The words of a step, in a figure or in Present.
+    Step,
+    /// What was done before an open question. Any other candidate could give the answer away.
+    Question,
+}
+
+/// Sentences that one source offers for the state line.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Candidate {
+    source: Source,
+    sentences: Vec<Sentence>,
+    /// Whether they are a whole state line, after which no lower candidate follows.
+    is_whole: bool,
+    tells_harm: bool,
+}
+
+impl Candidate {
+    /// A whole state line.
+    pub(crate) const fn whole(source: Source, sentences: Vec<Sentence>) -> Self {
+        Self {
+            source,
+            sentences,
+            is_whole: true,
+            tells_harm: false,
+        }
+    }
+
+    /// Sentences that stand before those of the lower candidates.
+    pub(crate) fn head(source: Source, sentences: impl IntoIterator<Item = Sentence>) -> Self {
+        Self {
+            source,
+            sentences: sentences.into_iter().collect(),
+            is_whole: false,
+            tells_harm: false,
+        }
+    }
+
+    /// The state line with the sentence at `place` moved to its head.
+    fn promoted(source: Source, state: &[Sentence], place: usize) -> Self {
+        let mut sentences = state.to_vec();
+        sentences[..=place].rotate_right(1);
+        Self::whole(source, sentences)
+    }
+
+    pub(crate) const fn with_harm(mut self, tells_harm: bool) -> Self {
+        self.tells_harm = tells_harm;
+        self
+    }
+}
+
+/// The state line that has come of some candidates.
+pub(crate) struct Ranked {
+    /// The headline is the first.
+    pub(crate) sentences: Vec<Sentence>,
+    /// The source of the headline.
+    pub(crate) source: Source,
+    pub(crate) tells_harm: bool,
+}
+
+/// Puts the candidates in the order of their sources, down to the first one that is a whole state line.
+pub(crate) fn rank(candidates: &[Candidate]) -> Ranked {
+    let mut ordered: Vec<_> = candidates.iter().collect();
+    ordered.shared_sort_by_key(|candidate| candidate.source);
+    let mut ranked = Ranked {
+        sentences: Vec::new(),
+        source: Source::Cluster,
+        tells_harm: false,
+    };
+    for candidate in ordered.into_iter().rev() {
+        if ranked.sentences.is_empty() {
+            ranked.source = candidate.source;
+            ranked.tells_harm = candidate.tells_harm;
+        }
+        ranked.sentences.extend_from_slice(&candidate.sentences);
+        if candidate.is_whole {
+            break;
+        }
+    }
+    ranked
 }
 
 /// The outcome that the headline shows.
@@ -41,8 +145,8 @@ impl ShownOutcome {
             && (0.0..READING_MS).contains(&age)
     }
 
-    /// Keeps the outcome at the head of `state` while it is being read, unless the reader has acted or chosen since.
-    pub(crate) fn keep(&mut self, state: &mut Vec<Sentence>, head: Head, model: &Model) {
+    /// Returns `news`, with the last outcome in the place of a new one while it is being read. An act or a choice ends the reading.
+    pub(crate) fn keep(&mut self, mut news: Option<Candidate>, model: &Model) -> Vec<Candidate> {
         let has_answered = model.player().prediction().is_some();
         let acts = (
             model.number(),
@@ -50,86 +154,108 @@ impl ShownOutcome {
             model.acts,
             has_answered,
         );
-        let next = state.first().filter(|_| head == Head::Outcome).cloned();
-        if head != Head::Chosen && acts == self.acts && self.is_being_read(&model.playback) {
-            state.splice(..usize::from(next.is_some()), self.sentence.clone());
-        } else if next != self.sentence {
-            let since_ms = model.playback.watched_ms();
+        let is_chosen = news
+            .as_ref()
+            .is_some_and(|news| news.source >= Source::Chosen);
+        let outcome = news.take_if(|news| news.source == Source::Outcome);
+        let next = outcome.and_then(|outcome| outcome.sentences.into_iter().next());
+        let stays = !is_chosen && acts == self.acts && self.is_being_read(&model.playback);
+        if !stays && next != self.sentence {
             *self = Self {
                 sentence: next,
-                since_ms,
+                since_ms: model.playback.watched_ms(),
                 acts,
             };
         }
+        let shown = Candidate::head(Source::Outcome, self.sentence.clone());
+        news.into_iter().chain([shown]).collect()
     }
 }
 
-/// Reorders `state`, or puts a row of the story before it.
-pub(crate) fn lead(
-    state: &mut Vec<Sentence>,
+/// What the reader has chosen, or else what has come of the last act. `state` is the state line without it.
+pub(crate) fn news(
+    state: &[Sentence],
     episodes: &[Episode],
     following: &Following,
     selected: Option<&Target>,
     view: &View,
     player: &Player,
-) -> Head {
-    let now = player.now();
-    let followed = following.row(episodes);
-    let path = following.path.as_deref();
-    if let Some(path) = path.filter(|_| following.is_picked) {
-        let step = following
-            .step
-            .and_then(|step| Some((step + 1, path.steps.get(step)?)));
-        let step = step.map(|(number, step)| format!("Step {number}: {}", step.text));
-        let last = || path.steps.last().map(|step| step.text.clone());
-        let first = followed
-            .map(|episode| told(episode, Some(path)))
-            .or_else(last);
-        // The head of the state line otherwise speaks of the present.
-        let time = followed
-            .map(|episode| episode.row.line.time)
-            .or(path.steps.last().map(|step| step.time));
-        let tense = tense(path, now).or((time > Some(now)).then_some("Later"));
-        let first = first.map(|first| match tense.filter(|_| step.is_none()) {
-            Some(tense) => {
-                if let Some(present) = state.first_mut() {
-                    present.parts.insert(0, Part::Text("Now: ".into()));
-                }
-                format!("{tense}: {first}")
-            }
-            None => first,
-        });
-        state.splice(..0, first.into_iter().chain(step).map(plain));
-    } else if let Some(place) = unsent_request(state, episodes, view) {
-        state[..=place].rotate_right(1);
-    } else if let Some(target) = selected {
-        promote(state, &target.about(), Urgency::Passing);
-    } else if let Some(news) = latest_news(episodes, player).filter(|news| leads(news, state, view))
-    {
-        state.insert(0, plain(news.to_string()));
-        return Head::Outcome;
-    } else {
-        return after_act(state, episodes, following, player);
+) -> Option<Candidate> {
+    if let Some(path) = following.path.as_deref().filter(|_| following.is_picked) {
+        return Some(of_path(path, state, episodes, following, player));
     }
-    Head::Chosen
+    if let Some(place) = unsent_request(state, episodes, view) {
+        return Some(Candidate::promoted(Source::Chosen, state, place));
+    }
+    if let Some(target) = selected {
+        let place = place_about(state, &target.about(), Urgency::Passing);
+        return Some(match place {
+            Some(place) => Candidate::promoted(Source::Chosen, state, place),
+            None => Candidate::whole(Source::Chosen, state.to_vec()),
+        });
+    }
+    match latest_news(episodes, player).filter(|news| leads(news, state, view)) {
+        Some(news) => Some(Candidate::head(Source::Outcome, [plain(news.to_string())])),
+        None => after_act(state, episodes, following, player),
+    }
 }
 
-/// Puts a violation, or else the end of a search's run, before all other sentences. Returns whether harm was done.
-pub(crate) fn lead_with_verdict(state: &mut Vec<Sentence>, view: &View, model: &Model) -> bool {
+/// The row of a picked path and its current step, and then the state.
+fn of_path(
+    path: &PathView,
+    state: &[Sentence],
+    episodes: &[Episode],
+    following: &Following,
+    player: &Player,
+) -> Candidate {
+    let now = player.now();
+    let followed = following.row(episodes);
+    let step = following
+        .step
+        .and_then(|step| Some((step + 1, path.steps.get(step)?)));
+    let step = step.map(|(number, step)| format!("Step {number}: {}", step.text));
+    let last = || path.steps.last().map(|step| step.text.clone());
+    let mut first = followed
+        .map(|episode| told(episode, Some(path)))
+        .or_else(last);
+    // The head of the state line otherwise speaks of the present.
+    let time = followed
+        .map(|episode| episode.row.line.time)
+        .or(path.steps.last().map(|step| step.time));
+    let tense = tense(path, now).or((time > Some(now)).then_some("Later"));
+    let mut state = state.to_vec();
+    if let Some(tense) = tense.filter(|_| step.is_none())
+        && let Some(first) = &mut first
+    {
+        *first = format!("{tense}: {first}");
+        if let Some(present) = state.first_mut() {
+            present.parts.insert(0, Part::Text("Now: ".into()));
+        }
+    }
+    let own = first.into_iter().chain(step).map(plain);
+    Candidate::whole(Source::Path, own.chain(state).collect())
+}
+
+/// A violation, or else the end of a search's run.
+pub(crate) fn verdict(view: &View, model: &Model) -> Option<Candidate> {
     if let Some(latest) = view.violations.last() {
         // Once the reader has acted again, the second line tells what has come of that act.
         let has_acted = model.acts > 0 && last_act(model.player()) >= latest.time;
         let sentences = model.player().violation_headline().into_iter();
-        state.splice(..0, sentences.take(if has_acted { 1 } else { 2 }));
-        return true;
+        let sentences = sentences.take(if has_acted { 1 } else { 2 });
+        return Some(Candidate::head(Source::Verdict, sentences).with_harm(true));
     }
-    match model.account() {
-        Some(account) if account.end == view.time => {
-            state.splice(..0, account.headline.iter().cloned().map(plain));
-            account.harm.is_some()
-        }
-        _ => false,
-    }
+    let account = model.account().filter(|account| account.end == view.time)?;
+    let sentences = account.headline.iter().cloned().map(plain);
+    Some(Candidate::head(Source::Verdict, sentences).with_harm(account.harm.is_some()))
+}
+
+/// The latest acts, and when the explanations will appear.
+pub(crate) fn before_answer(player: &Player) -> Candidate {
+    let prompt = "The explanations appear once you have answered.".to_owned();
+    let texts = player.recap().into_iter().chain([prompt]);
+    let sentences = texts.map(|text| Sentence::of_system(Urgency::Calm, vec![Part::Text(text)]));
+    Candidate::whole(Source::Question, sentences.collect())
 }
 
 /// Whether an outcome matters more than the state. It gives way to a violation, and to the reason why every election fails.
@@ -162,16 +288,14 @@ fn latest_news<'a>(episodes: &'a [Episode], player: &Player) -> Option<&'a News>
     (!is_overtaken).then_some(latest)
 }
 
-/// Leads with the answer to the reader's last request, or with what the last act has led to so far.
+/// The answer to the reader's last request, or what the last act has led to so far.
 fn after_act(
-    state: &mut Vec<Sentence>,
+    state: &[Sentence],
     episodes: &[Episode],
     following: &Following,
     player: &Player,
-) -> Head {
-    let Some(act) = episodes.iter().rfind(|episode| episode.undo.is_some()) else {
-        return Head::Routine;
-    };
+) -> Option<Candidate> {
+    let act = episodes.iter().rfind(|episode| episode.undo.is_some())?;
     let (about, path) = (&act.row.line.about, following.path.as_deref());
     let latest = episodes.last().unwrap_or(act);
     let (time, steps) = (
@@ -183,16 +307,23 @@ fn after_act(
     let answer = following
         .row(episodes)
         .filter(|episode| is_on_path || *episode == latest);
+    let promoted = |least| {
+        let place = place_about(state, about, least)?;
+        Some(Candidate::promoted(Source::Progress, state, place))
+    };
     if state
         .first()
         .is_some_and(|first| first.urgency <= Urgency::Deciding)
     {
-        promote(state, about, Urgency::Deciding);
-    } else if let Some(answer) = answer.filter(|episode| episode.outcome != Some(Outcome::Pending))
-    {
-        state.insert(0, plain(told(answer, path)));
-        return Head::Outcome;
-    } else if !promote(state, about, Urgency::Notable) {
+        return promoted(Urgency::Deciding);
+    }
+    if let Some(answer) = answer.filter(|episode| episode.outcome != Some(Outcome::Pending)) {
+        return Some(Candidate::head(
+            Source::Outcome,
+            [plain(told(answer, path))],
+        ));
+    }
+    promoted(Urgency::Notable).or_else(|| {
         // A request has its row at the time of its call, so its commit is newer than every row.
         let newer = steps
             .iter()
@@ -200,12 +331,9 @@ fn after_act(
         let step = newer.max_by_key(|step| step.time);
         // The state line has told a later commit, and the headline does not go back behind it.
         let row = || (!player.has_committed_since(time)).then(|| told(latest, None));
-        state.splice(
-            ..0,
-            step.map(|step| step.text.clone()).or_else(row).map(plain),
-        );
-    }
-    Head::Routine
+        let text = step.map(|step| step.text.clone()).or_else(row)?;
+        Some(Candidate::head(Source::Progress, [plain(text)]))
+    })
 }
 
 /// The place of the sentence about the reader's latest request, while its entry waits for a heartbeat.
@@ -220,8 +348,8 @@ fn unsent_request(state: &[Sentence], episodes: &[Episode], view: &View) -> Opti
         .position(|said| said.parts.iter().any(names_it))
 }
 
-/// Moves the first sentence about the same things to the head, if it is urgent enough. Returns whether there is one.
-fn promote(state: &mut [Sentence], about: &About, least: Urgency) -> bool {
+/// The place of the first sentence that is about the same things, and urgent enough.
+fn place_about(state: &[Sentence], about: &About, least: Urgency) -> Option<usize> {
     let names_it = |part: &Part| {
         let own = part.about();
         own.endpoints
@@ -229,12 +357,9 @@ fn promote(state: &mut [Sentence], about: &About, least: Urgency) -> bool {
             .any(|endpoint| about.endpoints.contains(endpoint))
             || own.znode.is_some() && own.znode == about.znode
     };
-    let place = state
+    state
         .iter()
-        .position(|said| said.urgency <= least && said.parts.iter().any(names_it));
-    place
-        .inspect(|place| state[..=*place].rotate_right(1))
-        .is_some()
+        .position(|said| said.urgency <= least && said.parts.iter().any(names_it))
 }
 
 /// A row of the story with its warning, and with the watch that it has fired.
@@ -298,13 +423,36 @@ mod tests {
         let script = "ask \"Safe?\" choice \"Yes\" right choice \"No\" wrong\nwait 1s";
         let (mut model, mut shown) = (Model::open(script, &[]), ShownOutcome::default());
         model.meet(None);
-        let mut before = vec![plain("S3 becomes leader of term 2.".to_owned())];
-        shown.keep(&mut before, Head::Outcome, &model);
+        let victory = [plain("S3 becomes leader of term 2.".to_owned())];
+        let before = shown.keep(
+            Some(Candidate::head(Source::Outcome, victory.clone())),
+            &model,
+        );
+        assert_eq!(rank(&before).sentences, victory);
         model.answer(0);
-        let present = vec![plain("There is no leader.".to_owned())];
-        let mut state = present.clone();
-        shown.keep(&mut state, Head::Routine, &model);
         assert!(model.playback.playing && model.playback.adapts);
-        assert_eq!(state, present);
+        assert_eq!(rank(&shown.keep(None, &model)).sentences, []);
+    }
+
+    #[test]
+    fn the_sources_decide_the_state_line_in_whichever_order_they_are_offered() {
+        let said = |text: &str| vec![plain(text.to_owned())];
+        let mut candidates = [
+            Candidate::whole(Source::Cluster, said("cluster")),
+            Candidate::head(Source::Outcome, said("outcome")),
+            Candidate::whole(Source::Picture, said("picture")),
+            Candidate::head(Source::Verdict, said("verdict")).with_harm(true),
+            Candidate::head(Source::Title, None),
+        ];
+        for _ in 0..candidates.len() {
+            candidates.rotate_left(1);
+            let ranked = rank(&candidates);
+            assert_eq!(
+                ranked.sentences,
+                [said("verdict"), said("picture")].concat()
+            );
+            assert_eq!(ranked.source, Source::Verdict);
+            assert!(ranked.tells_harm);
+        }
     }
 }

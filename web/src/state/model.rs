@@ -27,6 +27,7 @@ mod start;
 mod steps;
 mod task;
 mod time;
+mod violation;
 
 use quorumscope_core::history::{Player, Rehearsal, Restorer, RunError};
 use quorumscope_core::ids::EventId;
@@ -89,6 +90,7 @@ pub struct Model {
     stop_at: Option<Time>,
     /// The search for a run that violates something, or what it found.
     pub disaster: Option<Disaster>,
+    violated: Option<violation::Told>,
     /// Where commands go, if the run happens in `quorumscope serve`.
     remote: Option<live::Remote>,
     /// The run of a question, until the page has judged it.
@@ -186,6 +188,7 @@ impl Model {
             is_met_at_instant: false,
             stop_at: None,
             disaster: None,
+            violated: None,
             remote: None,
             rehearsal: None,
             causes: causes::Cache::new(),

@@ -11,14 +11,15 @@ use quorumscope_core::sim::World;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::{
-    self, Episode, LineView, Part, RowView, Sentence, SessionView, Suggestion, ToldView, Urgency,
-    View, WatchView, ZnodeView,
+    self, Episode, LineView, RowView, Sentence, SessionView, Suggestion, ToldView, View, WatchView,
+    ZnodeView,
 };
 use yew::AttrValue;
 
 use super::action::Tab;
 use super::clients_scene::Scene;
 use super::desk::{Desk, Dialog};
+use super::headline::{self, Candidate, Source};
 use super::model::{Exchange, Model};
 use super::store::Store;
 use super::terminal::Terminals;
@@ -165,23 +166,34 @@ impl Snapshot {
         self.episodes = later.into();
     }
 
-    /// Takes out the explanations that could answer an open question. The pictures stay, and the state line says only
-    /// what was done.
-    pub(crate) fn without_spoilers(mut self, model: &Model, page_asks: bool) -> Self {
+    /// Takes out the explanations that could answer an open question, and then ranks the candidates for the state line.
+    pub(crate) fn finished(
+        mut self,
+        mut candidates: Vec<Candidate>,
+        model: &Model,
+        page_asks: bool,
+    ) -> Self {
         if page_asks {
-            (self.has_open_question, self.is_held) = (true, model.acts == 0);
+            self.has_open_question = true;
+            self.is_held = model.acts == 0;
             self.notes.retain(|note| note.is_part || note.is_title);
         }
         if self.has_open_question {
-            let acts = model.player().recap();
-            let prompt = "The explanations appear once you have answered.".to_owned();
-            let sentence =
-                |text: String| Sentence::of_system(Urgency::Calm, vec![Part::Text(text)]);
-            self.state = acts.into_iter().chain([prompt]).map(sentence).collect();
-            self.leads_with_harm = false;
-            (self.suggestions, self.story, self.episodes, self.why) = Default::default();
+            candidates.push(headline::before_answer(model.player()));
+            self.suggestions.clear();
+            self.story.clear();
+            self.episodes = Rc::default();
+            self.why = None;
         }
+        let ranked = headline::rank(&candidates);
+        self.state = ranked.sentences;
+        self.leads_with_harm = ranked.tells_harm;
         self
+    }
+
+    /// What the cluster waits for, as the lowest candidate for the state line.
+    pub(crate) fn of_cluster(&self) -> Candidate {
+        Candidate::whole(Source::Cluster, self.state.clone())
     }
 }
 

@@ -7,10 +7,9 @@ use quorumscope_core::experiments::{EXAMPLES, Run, Sample, Sweep};
 use quorumscope_core::view::{Part, Sentence, Urgency};
 
 use super::desk::Desk;
+use super::headline::{Candidate, Source};
 use super::model::Model;
 use super::pane::Pane;
-use super::snapshot::Snapshot;
-use crate::browser::clock;
 
 /// What the laboratory's header calls a run that was opened from a plot.
 pub(crate) const SCENARIO: &str = "A run of the sweep";
@@ -53,7 +52,7 @@ impl Bench {
     }
 
     /// Works for one slice.
-    pub(crate) fn go_on(&mut self) {
+    pub(crate) fn go_on(&mut self, clock: impl Fn() -> f64) {
         let (Ok(sweep), deadline) = (&self.sweep, clock() + SLICE_MS) else {
             return;
         };
@@ -127,23 +126,20 @@ impl SharedBench {
     }
 
     /// Takes the sweep, where it is shown. `words` are those of the attribute `sweep`.
+    /// In the laboratory, the plot hides the run, so the plot offers its own state line.
     pub(crate) fn take(
         &mut self,
         desk: &Desk,
         words: Option<&str>,
         model: &Model,
-        snapshot: &mut Snapshot,
-    ) {
+    ) -> Option<Candidate> {
         let parts = desk.face.parts();
         self.follow(words, model.source(), parts.is_some());
         self.is_shown = parts.map_or(desk.shown_pane == Some(Pane::Sweep), |_| words.is_some());
-        if self.is_shown && parts.is_none() {
-            // The run behind the plot is out of sight, so the state line explains the plot.
-            snapshot.state = vec![Sentence::of_system(
-                Urgency::Calm,
-                vec![Part::Text(ABOUT.into())],
-            )];
-        }
+        (self.is_shown && parts.is_none()).then(|| {
+            let about = Sentence::of_system(Urgency::Calm, vec![Part::Text(ABOUT.into())]);
+            Candidate::whole(Source::Sweep, vec![about])
+        })
     }
 
     fn follow(&mut self, words: Option<&str>, source: &str, is_figure: bool) {

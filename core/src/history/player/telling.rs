@@ -54,6 +54,14 @@ impl Player {
         self.as_run().violation_headline(violations)
     }
 
+    /// When the branch has done its worst harm, or else first violated an invariant, wherever the reader is.
+    #[doc(hidden)]
+    pub fn time_of_harm(&self) -> Option<Time> {
+        let monitor = &self.branch().frontier.monitor;
+        let damage = monitor.damages().last().map(|damage| damage.time);
+        damage.or_else(|| Some(monitor.violations().first()?.time))
+    }
+
     /// The latest acts up to now: `S1 gets a request. Then S1 crashes.`
     #[doc(hidden)]
     pub fn recap(&self) -> Option<String> {

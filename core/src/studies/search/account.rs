@@ -1,20 +1,21 @@
-//! Tells a run that a search has found, as a list of steps.
+//! Tells a run that goes wrong as a list of steps. A search may have found the run, or a reader may have made it.
 
 use super::departures::corrections;
 use super::lines::{tell, values};
 use super::run::Run;
-use super::trial::{deadline, with_correct_rules, works};
-use crate::check::DamageKind;
-use crate::history::{Attempt, Player};
+use super::trial::{deadline, with_correct_rules};
+use crate::check::{DamageKind, Monitor, Violation};
+use crate::history::{Attempt, BEHAVIOUR, Player};
 use crate::raft::Harm;
-use crate::script::{Script, Step};
+use crate::script::{Header, Script, Step};
 use crate::sim::World;
+use crate::spec::Ability;
 use crate::time::Time;
 use crate::view::{leader_of, sentence};
 
 const UNHARMED: &str = "no invariant has been violated";
 
-/// What happens in a run of Raft, and how it ends.
+/// What happens in a run, and how it ends.
 #[doc(hidden)]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Account {
@@ -47,6 +48,25 @@ pub enum StepRole {
 }
 
 impl Account {
+    /// The acts of a player's branch up to its worst harm, as a script that ends there. `None` if nothing is violated.
+    pub fn script_until_harm(player: &Player) -> Option<Script> {
+        let end = player.time_of_harm()?;
+        let header = Header {
+            behaviour: Some(BEHAVIOUR),
+            ..player.header().clone()
+        };
+        let before = player.commands().iter().take_while(|timed| timed.at <= end);
+        let acts = before.map(|timed| Step::Command {
+            at: Some(timed.at),
+            command: timed.command.clone(),
+        });
+        let end = Step::End {
+            at: end,
+            digest: None,
+        };
+        Some(Script::new(header, acts.chain([end]).collect()))
+    }
+
     /// Runs a script of timed acts to its `end`. A script without one runs to its first violation, or for as long as a
     /// search waits for progress.
     pub fn of(script: &Script) -> Option<Self> {
@@ -57,8 +77,7 @@ impl Account {
             let (text, reason) = player.as_run().damage_words(damage);
             (text, Some(reason))
         } else if let Some(violation) = run.monitor.violations().first() {
-            let reason = "this violates an invariant, but no further harm has shown so far";
-            (violation.what.clone(), Some(reason.to_owned()))
+            (violation.what.clone(), Some(breach(&run, violation)))
         } else if run.harm().is_some() {
             (
                 "the cluster is stuck".to_owned(),
@@ -135,7 +154,11 @@ fn end(script: &Script) -> Option<Time> {
 
 fn replay(script: &Script) -> Option<Run> {
     match end(script) {
-        Some(end) => Run::replay(script, end, &|_| false),
+        Some(end) => {
+            let mut run = Run::replay(script, end, &|_| false)?;
+            run.judge_as_whole();
+            Some(run)
+        }
         None => Run::replay(script, deadline(script), &Run::is_violated),
     }
 }
@@ -145,10 +168,13 @@ pub(super) fn corrected_run(script: &Script, run: &Run) -> Option<(Run, Vec<Acco
     let correct = with_correct_rules(script.clone());
     let mut control = Run::replay(&correct, run.world.now(), &|_| false)?;
     control.advance(deadline(script), &|control| {
-        control.is_violated() || works(&control.world)
+        control.is_violated() || !control.awaits_progress()
     });
     // A player that goes to this instant sees all of its events.
     control.advance(control.world.now(), &|_| false);
+    if run.is_violated_only_as_whole {
+        control.judge_as_whole();
+    }
     // A storm, which has no end, may depart from Raft many times, and the first time need not matter.
     let steps = tell(
         &control,
@@ -157,6 +183,19 @@ pub(super) fn corrected_run(script: &Script, run: &Run) -> Option<(Run, Vec<Acco
             .unwrap_or_default(),
     );
     Some((control, steps))
+}
+
+/// Names the invariant of a violation. Further harm is looked for only in Raft's logs, and a client may have suffered another.
+fn breach(run: &Run, violation: &Violation) -> String {
+    let protocol = run.world.settings().protocol;
+    let has_only_servers = protocol.has(Ability::Znodes) && run.world.clients().next().is_none();
+    if protocol.runs_raft() && has_only_servers {
+        return "this violates an invariant, but no further harm has shown so far".to_owned();
+    }
+    let property =
+        Monitor::properties(protocol).find(|property| property.name == violation.invariant);
+    let title = property.map_or(violation.invariant, |property| property.title);
+    format!("this violates the invariant “{title}”")
 }
 
 fn standstill(world: &World) -> String {

@@ -4,7 +4,7 @@ use super::account::{AccountStep, StepRole};
 use super::departures::{Correction, departure};
 use super::run::{Moment, Run};
 use crate::check::DamageKind;
-use crate::explain::Explain;
+use crate::explain::{Explain, Weight};
 use crate::gist::FactKind;
 use crate::ids::{Endpoint, ServerId};
 use crate::raft::{Index, RaftFact, Term};
@@ -130,7 +130,8 @@ fn news(run: &Run, place: usize) -> Option<Phrase> {
         return request(write, &run.moments[place..]);
     }
     let (Some(fact), Some(server)) = (moment.raft(), moment.server()) else {
-        return act(moment, earlier.last(), later).map(Phrase::clause);
+        let text = act(moment, earlier.last(), later).or_else(|| turn(moment));
+        return text.map(Phrase::clause);
     };
     // Where logs matter, an election is told only by its winner.
     let is_about_votes =
@@ -186,6 +187,18 @@ fn news(run: &Run, place: usize) -> Option<Phrase> {
         }
         _ => return None,
     })
+}
+
+/// A turn in a run of another protocol than Raft, or in a service, in the words of its fact.
+fn turn(Moment { record, .. }: &Moment) -> Option<String> {
+    let is_turn = match record.fact.gist().kind {
+        FactKind::Victory | FactKind::Commit | FactKind::Expiry | FactKind::Status => {
+            record.fact.weight() == Weight::Turn
+        }
+        FactKind::Discard | FactKind::Notification => true,
+        _ => false,
+    };
+    is_turn.then(|| line_of(record).text)
 }
 
 fn victory(

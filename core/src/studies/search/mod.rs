@@ -11,7 +11,7 @@
 //! | `shrink` | a shorter script that violates the same |
 //! | `demand` | what a shorter script must keep, if an `until` or `expect` fails |
 //! | `trial` | the verdict on one run; under a variant of Raft, a stuck cluster counts, too |
-//! | `account` | the run that was found, told in steps |
+//! | `account` | a run that goes wrong, told in steps, whether a search or a reader has made it |
 //! | `lines`, `departures` | the words for its ordinary steps, and for those that depart from Raft |
 //! | `hunt`, `plan`, `run` | the search of **What if…**, which goes on to harm that a reader can see |
 

@@ -1,13 +1,17 @@
-//! A run of Raft that goes on past its violations, and the verdict on it.
+//! A run that goes on past its violations, and the verdict on it.
 
 use std::sync::Arc;
 
 use super::trial::{is_whole, works};
 use crate::check::Monitor;
+use crate::explain::{Explain, Weight};
 use crate::raft::Harm;
 use crate::script::{Command, Header, Script, Step, execute};
 use crate::sim::{Record, World};
 use crate::time::Time;
+
+/// The most moments that a replay keeps. Each holds a copy of the world, and a reader's run may have lasted for hours.
+const MAX_MOMENTS: usize = 4_000;
 
 /// A fact, with the world after its event, and the world after the last event before that which had a fact.
 pub(super) struct Moment {
@@ -23,6 +27,10 @@ pub(super) struct Run {
     pub(super) acts: Vec<Step>,
     /// Only a replay keeps these.
     pub(super) moments: Vec<Moment>,
+    /// The least weight of a fact that is kept. A long run leaves out its routine.
+    least_weight: Weight,
+    /// Whether the first violation has shown only in [`Self::judge_as_whole`].
+    pub(super) is_violated_only_as_whole: bool,
 }
 
 impl Run {
@@ -34,6 +42,8 @@ impl Run {
             world,
             acts: Vec::new(),
             moments: Vec::new(),
+            least_weight: Weight::Quiet,
+            is_violated_only_as_whole: false,
         })
     }
 
@@ -79,7 +89,8 @@ impl Run {
     }
 
     fn keep_moments(&mut self) {
-        let records = self.world.take_records();
+        let mut records = self.world.take_records();
+        records.retain(|record| record.fact.weight() >= self.least_weight);
         if records.is_empty() {
             return;
         }
@@ -91,6 +102,30 @@ impl Run {
                 before: Arc::clone(&before),
                 after: Arc::clone(&after),
             }));
+        if self.moments.len() > MAX_MOMENTS {
+            self.thin_out();
+        }
+    }
+
+    /// Drops the routine, and then the oldest moments, until half of the room is free.
+    fn thin_out(&mut self) {
+        self.least_weight = Weight::Step;
+        self.moments
+            .retain(|moment| moment.record.fact.weight() >= Weight::Step);
+        let surplus = self.moments.len().saturating_sub(MAX_MOMENTS / 2);
+        self.moments.drain(..surplus);
+    }
+
+    /// Checks the properties that need the whole run, such as linearizability, unless the run has a violation already.
+    pub(super) fn judge_as_whole(&mut self) {
+        if !self.is_violated() {
+            self.is_violated_only_as_whole = self.monitor.at_end(&self.world);
+        }
+    }
+
+    /// Whether a cluster of Raft lacks a leader or a commit. The progress of other protocols is not judged.
+    pub(super) fn awaits_progress(&self) -> bool {
+        self.world.settings().protocol.runs_raft() && !works(&self.world)
     }
 
     pub(super) fn is_violated(&self) -> bool {
@@ -106,6 +141,6 @@ impl Run {
         if self.is_violated() {
             return Some(Harm::Unsafe);
         }
-        (!works(&self.world) && is_whole(&self.world)).then_some(Harm::Stuck)
+        (self.awaits_progress() && is_whole(&self.world)).then_some(Harm::Stuck)
     }
 }

@@ -238,8 +238,10 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
         acts.is_some() && props.selected.clone().map(Subject::Thing).as_ref() == Some(subject)
     };
     let explained = hands.hover.shown().filter(|subject| !is_replaced(subject));
+    let has_cargo = crate::FULL
+        && (view.messages.iter()).any(|message| view.labels.value_in(message.id).is_some());
     let picture = html! {
-        <svg class={classes!("ring", explained.map(|_| "explains"), props.playing.then_some("playing"), resizing.then_some("resizing"), props.path.as_ref().map(|_| "following"))} ref={picture} viewBox={format!("0 0 {} {}", num(width), num(height))}
+        <svg class={classes!("ring", has_cargo.then_some("has-cargo"), explained.map(|_| "explains"), props.playing.then_some("playing"), resizing.then_some("resizing"), props.path.as_ref().map(|_| "following"))} ref={picture} viewBox={format!("0 0 {} {}", num(width), num(height))}
             role="group" aria-label={summary(view)}
             onclick={hands.when(Hands::clicked)}
             oncontextmenu={hands.when(Hands::menu)}

@@ -50,7 +50,7 @@ impl Editor {
     async fn drive(self, is_mounted: Rc<Cell<bool>>) {
         let mut drawn = clock();
         while is_mounted.get() && self.bench.borrow().is_running {
-            self.bench.borrow_mut().go_on();
+            self.bench.borrow_mut().go_on(clock);
             if clock() - drawn > REDRAW_MS || !self.bench.borrow().is_running {
                 self.redraw.force_update();
                 drawn = clock();

@@ -3,10 +3,12 @@
 use std::rc::Rc;
 
 use quorumscope_core::explain::Weight;
-use quorumscope_core::history::MarkKind;
+use quorumscope_core::history::Player;
 use quorumscope_core::ids::EventId;
 use quorumscope_core::spec::Ability;
 
+use super::explore::set;
+use super::travel::{next_note, previous_note};
 use super::{Controller, Effect, Host, Pictures};
 use crate::FULL;
 use crate::input::face::{Face, shows_request};
@@ -21,74 +23,19 @@ use crate::state::model::Model;
 use crate::state::pane::Pane;
 
 impl<P: Pictures> Controller<P> {
-    /// Does what is asked.
+    /// Does what is asked, if the run allows it.
     pub(super) fn act(&mut self, model: &mut Model, host: &impl Host, action: Action) {
         if !action.only_lights() {
             self.desk.refused = None;
         }
-        let acts = model.acts;
-        match action {
-            _ if model.forbids(&action) => model.warn(
+        if model.forbids(&action) {
+            return model.warn(
                 "A live run cannot branch or start again.",
                 "Open Share, and try that on the copy behind its link.",
-            ),
-            Action::Toggle | Action::Step | Action::NextTurn if self.snapshot.asks() => {
-                model.pause();
-            }
-            Action::Complete | Action::Tall(_) => {}
-            Action::Runs(request) if FULL => self.handle_request(model, request),
-            Action::Inside(wish) => self.inside.wish = Some(wish),
-            Action::Intent(intent) => self.follow_in(model, intent, false),
-            // The comparison of two protocols times a client's write.
-            Action::Do(Favourite::Write) if self.offers_request(host) && !model.is_compared() => {
-                self.request(model);
-            }
-            Action::Do(favourite) => self.favour(model, favourite),
-            Action::Close => self.close(model),
-            Action::Load(script, title) => self.load_titled(model, &script, title),
-            Action::Protocol(protocol) if FULL => {
-                self.cross(model, protocol);
-                self.show_address(model, self.desk.scenario.unwrap_or_default());
-            }
-            Action::Beside(beside) => self.put_beside(model, beside),
-            Action::Twin(intent) => self.follow_in(model, intent, true),
-            Action::TwinLog(window) => {
-                if let Some(beside) = &mut self.beside {
-                    beside.log = window;
-                }
-            }
-            Action::Side(of_twin) => self.show_side(of_twin),
-            Action::Scenario(scenario) if FULL => self.effects.push(Effect::Fetch(scenario)),
-            Action::Example(name) if FULL => self.start_example(model, name),
-            Action::Notify(notice) => {
-                self.desk.dialog = None;
-                model.notify(notice);
-            }
-            Action::CopyScript if FULL => self.effects.push(Effect::Copy(model.script())),
-            Action::Inspect(target) => self.inspect(model, target),
-            Action::Dismiss => model.dismiss(),
-            Action::Disaster(_) | Action::WhatIf(_) if FULL => self.search(model, &action),
-            Action::Answer(chosen) => model.answer(chosen),
-            Action::Again => model.again(),
-            Action::FullScreen => self.effects.push(Effect::FullScreen),
-            Action::Theme => {
-                let (theme, is_stored) = (self.desk.theme.next(), self.stores());
-                self.desk.theme = theme;
-                self.effects.push(Effect::Theme { theme, is_stored });
-            }
-            Action::Try(lines) => self.try_lines(model, lines),
-            // What is wrong with the line is shown beneath it, from the transcript.
-            Action::Type(line) if FULL => model.type_line(&line),
-            Action::TypeAs(client, text) if FULL => model.type_at(Some(client), &text),
-            Action::Interrupt(prompt) if FULL => model.interrupt(prompt),
-            Action::EditState(edits) if FULL => {
-                model.pause();
-                (self.desk.pane, self.desk.shows_clients) = (Some(Pane::Log), false);
-                self.edit_logs(model, edits);
-            }
-            Action::Why(event) => self.explain(model, event),
-            _ => self.lay(model, host, action),
+            );
         }
+        let acts = model.acts;
+        self.route(model, host, action);
         // Keys and typed lines act, too.
         if model.acts > acts {
             self.end_selection(model);
@@ -99,6 +46,196 @@ impl<P: Pictures> Controller<P> {
                 model.play();
             }
         }
+    }
+
+    /// Hands each action to its handler. No arm is a wildcard, so an action without a handler does not compile.
+    #[expect(
+        clippy::too_many_lines,
+        reason = "it is a table with one arm for each action"
+    )]
+    #[deny(clippy::wildcard_enum_match_arm)]
+    fn route(&mut self, model: &mut Model, host: &impl Host, action: Action) {
+        match action {
+            // Moves in time, and among branches.
+            Action::Toggle | Action::Step | Action::NextTurn if self.snapshot.asks() => {
+                model.pause();
+            }
+            Action::Toggle => self.travel(model, &action, Model::toggle),
+            Action::Step => self.step(model, &action, 1, Player::step),
+            Action::StepBack => self.step(model, &action, -1, Player::step_back),
+            Action::NextTurn => self.jump(model, &action, Player::next_turn),
+            Action::PreviousTurn => self.jump(model, &action, Player::previous_turn),
+            Action::NextNote => self.travel(model, &action, |model| next_note(model, host)),
+            Action::PreviousNote => self.travel(model, &action, previous_note),
+            Action::Seek(to) => self.travel(model, &action, |model| model.seek(to)),
+            Action::Live => self.travel(model, &action, Model::go_live),
+            Action::Speed(speed) => self.travel(model, &action, |model| model.set_speed(speed)),
+            Action::Adapt => self.travel(model, &action, |model| model.playback.adapts = true),
+            Action::Branch => self.travel(model, &action, Model::branch),
+            Action::Switch(branch) => self.travel(model, &action, |model| model.switch(branch)),
+            Action::Rename(ref name) => self.travel(model, &action, |model| model.rename(name)),
+            Action::Again => model.again(),
+            Action::Undo(place) if FULL => model.undo(place),
+            Action::Set(name, value) if FULL => set(model, name, value),
+            Action::Vary(draft) if FULL => self.vary(model, &draft),
+
+            // Commands to the cluster.
+            Action::Intent(intent) => self.follow_in(model, intent, false),
+            Action::Twin(intent) => self.follow_in(model, intent, true),
+            // The comparison of two protocols times a client's write.
+            Action::Do(Favourite::Write) if self.offers_request(host) && !model.is_compared() => {
+                self.request(model);
+            }
+            Action::Do(favourite) => self.favour(model, favourite),
+            Action::Try(lines) => self.try_lines(model, lines),
+            // What is wrong with the line is shown beneath it, from the transcript.
+            Action::Type(line) if FULL => model.type_line(&line),
+            Action::TypeAs(client, text) if FULL => model.type_at(Some(client), &text),
+            Action::Interrupt(prompt) if FULL => model.interrupt(prompt),
+            Action::Answer(chosen) => model.answer(chosen),
+
+            // Other runs.
+            Action::Load(script, title) => self.load_titled(model, &script, title),
+            Action::Scenario(scenario) if FULL => self.effects.push(Effect::Fetch(scenario)),
+            Action::Example(name) if FULL => self.start_example(model, name),
+            Action::Protocol(protocol) if FULL => {
+                self.cross(model, protocol);
+                self.show_address(model, self.desk.scenario.unwrap_or_default());
+            }
+            Action::Runs(request) if FULL => self.handle_request(model, request),
+            Action::Disaster(wish) if FULL => self.search(model, host, wish),
+            Action::WhatIf(wish) if FULL => self.what_if(model, wish),
+            Action::Beside(beside) => self.put_beside(model, beside),
+            Action::CompareWith(branch) if FULL => self.compare_with(model, branch),
+
+            // A closer look at one thing.
+            Action::Inspect(target) => self.inspect(model, target),
+            Action::Inside(wish) => self.inside.wish = Some(wish),
+            Action::Why(event) => self.explain(model, event),
+            Action::Follow(subject, event) if FULL => self.follow_row(model, subject, event),
+            Action::FollowNode(path) if FULL => self.follow_node(model, path),
+            Action::Light(about) => {
+                self.desk.light = about;
+                self.desk.light_of_twin = self.desk.of_twin;
+            }
+
+            // Dialogs and notices.
+            Action::Help => self.open_dialog(model, Dialog::Help),
+            Action::Share => self.open_dialog(model, Dialog::Share),
+            Action::Scenarios => {
+                self.open_dialog(model, Dialog::Scenarios);
+                self.desk.what_if = None;
+            }
+            Action::Members(members) if FULL => {
+                self.desk.menu = None;
+                let members = members.unwrap_or_else(|| Members::of(&self.view));
+                self.open_dialog(model, Dialog::Members(members));
+            }
+            Action::Settings(draft) if FULL => {
+                let draft = draft.unwrap_or_else(|| Draft::of(&model.script()));
+                self.open_dialog(model, Dialog::Settings(draft));
+            }
+            Action::Notify(notice) => {
+                self.desk.dialog = None;
+                model.notify(notice);
+            }
+            Action::Refuse(refusal) => self.desk.refused = Some(refusal),
+            Action::Dismiss => model.dismiss(),
+            Action::Close => self.close(model),
+
+            // The choice of panels and pictures.
+            Action::Face(face) => self.desk.face = face,
+            Action::Show(tab) => self.show_tab(tab),
+            Action::Drawer => self.desk.drawer = !self.desk.drawer,
+            Action::Fold(guide) => self.desk.fold(guide, model.number()),
+            Action::Side(of_twin) => self.show_side(of_twin),
+            Action::Tree(server) => self.desk.tree_of = server,
+            Action::Filter(filter) => self.desk.filter = filter,
+            Action::Console => self.show_console(true),
+            Action::ShowConsole => self.show_console(!self.desk.console),
+            Action::ShowClients(shows) => self.desk.shows_clients = shows,
+            Action::Pane(pane) => {
+                self.show_pane(pane);
+                model.compare(false);
+            }
+            Action::EditState(edits) if FULL => {
+                model.pause();
+                self.show_pane(Some(Pane::Log));
+                self.edit_logs(model, edits);
+            }
+            Action::Legend => self.desk.legend = !self.desk.legend,
+            Action::EveryEvent => {
+                self.desk.every_event = !self.desk.every_event;
+                self.desk.filter.weight = Weight::Quiet;
+                self.following.step = None;
+            }
+            Action::LogWindow(window) => self.desk.log = window,
+            Action::TwinLog(window) => {
+                if let Some(beside) = &mut self.beside {
+                    beside.log = window;
+                }
+            }
+
+            // Work for the browser.
+            Action::CopyScript if FULL => self.effects.push(Effect::Copy(model.script())),
+            Action::FullScreen => self.effects.push(Effect::FullScreen),
+            Action::Theme => {
+                let theme = self.desk.theme.next();
+                let is_stored = self.stores();
+                self.desk.theme = theme;
+                self.effects.push(Effect::Theme { theme, is_stored });
+            }
+
+            #[expect(
+                clippy::match_same_arms,
+                reason = "the two arms do nothing for different reasons"
+            )]
+            // `handle` gives timers to `handle_timeout`, and the wishes of a lecture to `present`. The other two are only kept for old callers.
+            Action::Timeout(_) | Action::Present(_) | Action::Complete | Action::Tall(_) => {}
+            // The module for plain figures leaves out the handlers that are marked `if FULL`.
+            Action::Undo(_)
+            | Action::Set(..)
+            | Action::Vary(_)
+            | Action::Type(_)
+            | Action::TypeAs(..)
+            | Action::Interrupt(_)
+            | Action::Scenario(_)
+            | Action::Example(_)
+            | Action::Protocol(_)
+            | Action::Runs(_)
+            | Action::Disaster(_)
+            | Action::WhatIf(_)
+            | Action::CompareWith(_)
+            | Action::Follow(..)
+            | Action::FollowNode(_)
+            | Action::Members(_)
+            | Action::Settings(_)
+            | Action::EditState(_)
+            | Action::CopyScript => {}
+        }
+    }
+
+    pub(super) fn open_dialog(&mut self, model: &mut Model, dialog: Dialog) {
+        model.look();
+        self.desk.dialog = Some(dialog);
+    }
+
+    /// A second click on a tab closes the drawer.
+    fn show_tab(&mut self, tab: Tab) {
+        let desk = &mut self.desk;
+        desk.drawer = !(desk.drawer && desk.tab == tab) || tab == Tab::Inspect;
+        desk.tab = tab;
+    }
+
+    fn show_console(&mut self, shows: bool) {
+        self.desk.console = shows;
+        self.desk.drawer |= shows;
+        self.desk.console_asked += u32::from(shows);
+    }
+
+    fn show_pane(&mut self, pane: Option<Pane>) {
+        self.desk.pane = pane;
+        self.desk.shows_clients = false;
     }
 
     /// Closes the bar of a server or a node after an action. A reader who looks inside stays there, to see the effect.
@@ -143,99 +280,6 @@ impl<P: Pictures> Controller<P> {
             model.pause();
         } else if self.desk.refused.is_none() {
             model.play();
-        }
-    }
-
-    /// Steps along the path if the run stands at one of its steps, and else through the run.
-    pub(super) fn move_in_time(&mut self, model: &mut Model, host: &impl Host, action: Action) {
-        let step = model.performance().and_then(|performance| match action {
-            Action::Step => Some(performance.step + 1),
-            Action::StepBack => Some(performance.step.saturating_sub(1)),
-            _ => None,
-        });
-        if step.is_some_and(|step| model.go_to_step(step)) {
-            return;
-        }
-        match (self.following.step.filter(|_| FULL), &action) {
-            (Some(step), Action::Step) => self.go_to_step(model, step + 1),
-            (Some(step), Action::StepBack) => self.go_to_step(model, step.saturating_sub(1)),
-            _ => {
-                self.following.step = None;
-                let beside = self.beside.as_mut().filter(|_| FULL);
-                if !beside.is_some_and(|beside| beside.travel(model, &action)) {
-                    travel(model, host, action);
-                }
-                if FULL {
-                    model.print_answers();
-                }
-            }
-        }
-    }
-
-    /// Lays something on the desk, or passes the action on.
-    fn lay(&mut self, model: &mut Model, host: &impl Host, action: Action) {
-        let desk = &mut self.desk;
-        match action {
-            Action::Show(tab) => {
-                desk.drawer = !(desk.drawer && desk.tab == tab) || tab == Tab::Inspect;
-                desk.tab = tab;
-            }
-            Action::Drawer => desk.drawer = !desk.drawer,
-            Action::Tree(server) => desk.tree_of = server,
-            Action::Light(about) => {
-                desk.light = about;
-                desk.light_of_twin = desk.of_twin;
-            }
-            Action::Filter(filter) => desk.filter = filter,
-            Action::Console => {
-                desk.drawer = true;
-                desk.console = true;
-                desk.console_asked += 1;
-            }
-            Action::ShowConsole => {
-                desk.console = !desk.console;
-                desk.drawer |= desk.console;
-                desk.console_asked += u32::from(desk.console);
-            }
-            Action::Help => {
-                model.look();
-                desk.dialog = Some(Dialog::Help);
-            }
-            Action::Share => {
-                model.look();
-                desk.dialog = Some(Dialog::Share);
-            }
-            Action::Scenarios => {
-                model.look();
-                (desk.dialog, desk.what_if) = (Some(Dialog::Scenarios), None);
-            }
-            Action::Members(members) if FULL => {
-                model.look();
-                desk.menu = None;
-                let members = members.unwrap_or_else(|| Members::of(&self.view));
-                desk.dialog = Some(Dialog::Members(members));
-            }
-            Action::Settings(draft) if FULL => {
-                model.look();
-                let draft = draft.unwrap_or_else(|| Draft::of(&model.script()));
-                desk.dialog = Some(Dialog::Settings(draft));
-            }
-            Action::Refuse(refusal) => desk.refused = Some(refusal),
-            Action::Face(face) => desk.face = face,
-            Action::Pane(pane) => {
-                (desk.pane, desk.shows_clients) = (pane, false);
-                model.compare(false);
-            }
-            Action::ShowClients(shows) => desk.shows_clients = shows,
-            Action::Legend => desk.legend = !desk.legend,
-            Action::EveryEvent => {
-                desk.every_event = !desk.every_event;
-                desk.filter.weight = Weight::Quiet;
-                self.following.step = None;
-            }
-            Action::LogWindow(window) => desk.log = window,
-            _ if FULL => self.explore(model, host, action),
-            _ => self.move_in_time(model, host, action),
         }
     }
 
@@ -425,45 +469,5 @@ impl<P: Pictures> Controller<P> {
             Closed::Paper if !menu_only => model.look_away(),
             Closed::Paper => {}
         }
-    }
-}
-
-/// Moves within the run.
-fn travel(model: &mut Model, host: &impl Host, action: Action) {
-    match action {
-        Action::Toggle => return model.toggle(),
-        Action::Speed(speed) => return model.set_speed(speed),
-        Action::Adapt => return model.playback.adapts = true,
-        Action::Seek(to) => return model.seek(to),
-        Action::Live => return model.go_live(),
-        Action::Rename(name) => return model.rename(&name),
-        Action::Switch(branch) => return model.switch(branch),
-        Action::Branch => return model.branch(),
-        Action::NextNote if model.player().quiz().is_some() => {
-            return model.skip_to_verdict(|| host.clock());
-        }
-        Action::Step
-        | Action::StepBack
-        | Action::NextTurn
-        | Action::PreviousTurn
-        | Action::NextNote
-        | Action::PreviousNote => model.pause(),
-        _ => return,
-    }
-    let (player, now) = (model.player(), model.player().now());
-    let notes = player.tape().marks.iter();
-    let mut notes = notes.filter_map(|mark| (mark.kind == MarkKind::Note).then_some(mark.at));
-    match action {
-        Action::Step => _ = model.player_mut().step(),
-        Action::StepBack => _ = model.player_mut().step_back(),
-        Action::NextTurn => _ = model.player_mut().next_turn(),
-        Action::PreviousTurn => _ = model.player_mut().previous_turn(),
-        // A reader who has gone back sees again what led to the next part of a lesson.
-        Action::NextNote => match notes.find(|at| *at > now) {
-            Some(at) => model.play_until(at),
-            None => model.pass_over(),
-        },
-        Action::PreviousNote if let Some(at) = notes.rfind(|at| *at < now) => model.seek(at),
-        _ => {}
     }
 }

@@ -19,12 +19,13 @@ use crate::menus::split::Sides;
 use crate::menus::{cluster, offers};
 use crate::state::action::Tab;
 use crate::state::desk::Dialog;
+use crate::state::headline::{self, Candidate, Ranked, Source};
 use crate::state::model::Model;
 use crate::state::pane::{CLIENTS, Pane};
 use crate::state::programs::Programs;
 use crate::state::sharing::Sharing;
 use crate::state::snapshot::Snapshot;
-use crate::state::{beside, headline, store, sweep};
+use crate::state::{beside, store, sweep};
 
 impl<P: Pictures> Controller<P> {
     /// Decides which picture is beside the ring.
@@ -119,8 +120,13 @@ impl<P: Pictures> Controller<P> {
         })
     }
 
-    /// Adds the path that is followed, the service's data and the headline to a snapshot.
-    pub(super) fn complete_laboratory(&mut self, model: &Model, taken: &mut Snapshot) {
+    /// Adds the path that is followed and the service's data to a snapshot, and their candidates for the headline.
+    pub(super) fn complete_laboratory(
+        &mut self,
+        model: &Model,
+        taken: &mut Snapshot,
+        candidates: &mut Vec<Candidate>,
+    ) {
         // A request's path says what the request waits for.
         if taken.has_open_question {
             self.following.clear();
@@ -173,32 +179,30 @@ impl<P: Pictures> Controller<P> {
             Fixed::new(scene)
         });
         if let Some(scene) = taken.clients_scene.as_ref().filter(|_| tree_of.is_none()) {
-            taken.state.clone_from(&scene.view.state);
+            candidates.push(Candidate::whole(Source::Clients, scene.view.state.clone()));
         }
-        // A picture that the reader has chosen has a state line of its own.
-        let is_spoken_for =
-            self.pictures.state().is_some() || self.desk.shown_pane == Some(Pane::Sweep);
-        self.take_store(model, taken, is_spoken_for);
-        if !is_spoken_for || self.following.is_picked {
-            let selected = self
-                .desk
-                .selected
-                .as_ref()
-                .filter(|_| self.desk.tab == Tab::Inspect);
-            let head = headline::lead(
-                &mut taken.state,
-                &taken.episodes,
-                &self.following,
-                selected,
-                &self.view,
-                model.player(),
-            );
-            self.outcome.keep(&mut taken.state, head, model);
+        candidates.extend(self.take_store(model, taken));
+        let state = headline::rank(candidates);
+        candidates.extend(self.news(model, taken, &state));
+        candidates.extend(headline::verdict(&self.view, model));
+    }
+
+    /// What the reader has chosen, or what has come of the last act. Time slows down while an outcome is being read, so none
+    /// is offered where a picture's own state line would hide it.
+    fn news(&mut self, model: &Model, taken: &Snapshot, state: &Ranked) -> Vec<Candidate> {
+        if state.source >= Source::Picture && !self.following.is_picked {
+            return Vec::new();
         }
-        if !self.following.is_picked && self.desk.shown_pane != Some(Pane::Sweep) {
-            taken.leads_with_harm =
-                headline::lead_with_verdict(&mut taken.state, &self.view, model);
-        }
+        let selected = self.desk.selected.as_ref();
+        let news = headline::news(
+            &state.sentences,
+            &taken.episodes,
+            &self.following,
+            selected.filter(|_| self.desk.tab == Tab::Inspect),
+            &self.view,
+            model.player(),
+        );
+        self.outcome.keep(news, model)
     }
 
     /// A node's menu gets every act of every client. A closed menu lists the commands of the server or node
@@ -247,7 +251,8 @@ impl<P: Pictures> Controller<P> {
         }
     }
 
-    fn take_store(&self, model: &Model, taken: &mut Snapshot, is_spoken_for: bool) {
+    /// Adds the service's data to a snapshot. Returns the service's state line, if it has one.
+    fn take_store(&self, model: &Model, taken: &mut Snapshot) -> Option<Candidate> {
         let (world, view) = (model.player().world(), &*self.view);
         let has_cards =
             offers::is_chubby(view) || offers::has_znodes(view) && !view.clients.is_empty();
@@ -288,14 +293,12 @@ impl<P: Pictures> Controller<P> {
             }
             _ => (store::of_clients(view), None),
         };
-        if let Some(state) = state.filter(|_| !is_spoken_for) {
-            taken.state = state;
-        }
         taken.store = Some(Rc::new(store::Store {
             selected: self.desk.selected_node(),
             programs: Programs::of(world),
             ..store
         }));
+        state.map(|state| Candidate::whole(Source::Service, state))
     }
 }
 

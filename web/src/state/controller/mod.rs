@@ -16,6 +16,7 @@ mod runs;
 mod search;
 #[cfg(all(test, not(target_family = "wasm")))]
 mod tests;
+mod travel;
 
 use std::rc::Rc;
 
@@ -169,11 +170,12 @@ impl<P: Pictures> Controller<P> {
             Face::Laboratory => snapshot::of_stage(model.player(), &view),
             Face::Figure(_) => snapshot::take(model, &desk, &view),
         };
+        let candidates = vec![snapshot.of_cluster()];
         let mut controller = Self {
             is_first_frame: FULL && desk.face == Face::Laboratory,
             desk,
             view,
-            snapshot: Fixed::new(snapshot.without_spoilers(model, host.is_unanswered())),
+            snapshot: Fixed::new(snapshot.finished(candidates, model, host.is_unanswered())),
             narrator: Narrator::default(),
             diagram: DiagramSource::default(),
             beside: None,

@@ -6,6 +6,7 @@ use super::{Controller, Effect, Host, Pictures};
 use crate::input::face::Face;
 use crate::state::action::{Action, Tab};
 use crate::state::following::Following;
+use crate::state::headline::{Candidate, Source};
 use crate::state::lecture::{Format, Lecture, Wish};
 use crate::state::model::Model;
 use crate::state::pane::Pane;
@@ -187,24 +188,28 @@ impl<P: Pictures> Controller<P> {
     }
 
     /// Lets a step's own words head the picture, with the first sentence large. Without any, the clients' picture has its lesson.
-    pub(super) fn tell_step(&self, model: &Model, taken: &mut Snapshot) {
+    pub(super) fn tell_step(&self, model: &Model, taken: &Snapshot) -> Option<Candidate> {
         let lecture = self.presenting.lecture.as_ref();
         let is_client = |id| self.view.clients.iter().any(|client| client.id == id);
         let headline = lecture.and_then(|lecture| lecture.headline(model, is_client));
         if let Some((lines, is_harm)) = headline {
-            taken.state = (lines.iter().filter(|line| !line.is_empty()))
+            let sentences = (lines.iter().filter(|line| !line.is_empty()))
                 .map(|line| Sentence::of_system(Urgency::Calm, Part::of_text(line)))
                 .collect();
-            taken.leads_with_harm = is_harm;
+            Some(Candidate::whole(Source::Step, sentences).with_harm(is_harm))
         } else if let Some(lecture) = lecture.filter(|_| model.is_in_set_up()) {
             let title = vec![Part::Text(lecture.title.clone())];
-            (taken.state).insert(0, Sentence::of_system(Urgency::Calm, title));
+            Some(Candidate::head(
+                Source::Title,
+                [Sentence::of_system(Urgency::Calm, title)],
+            ))
         } else if let Some(scene) = &taken.clients_scene
             && lecture.is_some_and(|lecture| lecture.is_followed(model))
-            && !(taken.leads_with_harm || self.following.is_picked)
         {
             let lesson = scene.trail.lesson(&scene.view, self.view.protocol);
-            taken.state.splice(..0, lesson);
+            Some(Candidate::head(Source::Lesson, lesson))
+        } else {
+            None
         }
     }
 

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use quorumscope_core::view::{About, Part, Scope, Sentence};
+use quorumscope_core::view::{About, Part, Scope, Sentence, clients_first};
 
 use super::{Controller, Detail, Effect, Host, PictureInput, Pictures, Redraw};
 use crate::FULL;
@@ -11,8 +11,9 @@ use crate::input::face::Face;
 use crate::state::action::Timer;
 use crate::state::beside;
 use crate::state::disaster::{Disaster, Stage};
+use crate::state::headline::{self, Candidate, Source};
 use crate::state::model::{Model, Performance};
-use crate::state::snapshot::{self, Snapshot};
+use crate::state::snapshot;
 use crate::state::tries::Suggested;
 
 impl<P: Pictures> Controller<P> {
@@ -20,6 +21,7 @@ impl<P: Pictures> Controller<P> {
         let is_laboratory = FULL && self.desk.face == Face::Laboratory;
         if is_laboratory && !self.continues_export(model) {
             self.follow_runs(model, host);
+            model.follow_violation();
             self.follow_lecture(model);
             self.keep_run(model);
         }
@@ -41,6 +43,7 @@ impl<P: Pictures> Controller<P> {
             self.follow_diagram(model, false);
         }
         let mut taken = snapshot::take(model, &self.desk, &self.view);
+        let mut candidates = vec![taken.of_cluster()];
         if FULL {
             if let Some(beside) = &mut self.beside {
                 taken = beside.complete(model, &self.desk, taken);
@@ -51,21 +54,23 @@ impl<P: Pictures> Controller<P> {
             self.take_parameters(model);
             self.take_pictures(model, P::take);
             if let Some(state) = self.pictures.state() {
-                taken.state.clone_from(state);
+                candidates.push(Candidate::whole(Source::Picture, state.clone()));
             }
             let words = host.attribute("sweep");
-            (self.sweep).take(&self.desk, words.as_deref(), model, &mut taken);
+            candidates.extend(self.sweep.take(&self.desk, words.as_deref(), model));
             if model.disaster.as_ref().is_some_and(Disaster::is_searching) {
                 self.start_timer(Timer::Search, 0.0);
             }
         }
         if is_laboratory {
-            self.complete_laboratory(model, &mut taken);
-            self.tell_step(model, &mut taken);
+            self.complete_laboratory(model, &mut taken, &mut candidates);
+            candidates.extend(self.tell_step(model, &taken));
         } else {
-            self.complete_figure(model, host, &mut taken);
+            let state = headline::rank(&candidates).sentences;
+            candidates.extend(self.figure_headline(model, host, state));
+            self.light_step(model);
         }
-        self.snapshot = Fixed::new(taken.without_spoilers(model, is_unanswered));
+        self.snapshot = Fixed::new(taken.finished(candidates, model, is_unanswered));
         let fresh_violations = model.fresh_violations(&self.view);
         self.refreshed_at = host.clock();
         self.narrate(host);
@@ -127,14 +132,32 @@ impl<P: Pictures> Controller<P> {
         take(&mut self.pictures, &input);
     }
 
-    /// Gives a figure's headline to its current step, or else to the subject that its author has named.
-    fn complete_figure(&mut self, model: &Model, host: &impl Host, taken: &mut Snapshot) {
-        let cue = model.performance().map(Performance::cue);
-        if let Some(cue) = cue {
-            taken.state = cue.sentences();
-        } else if let Some(subject) = host.attribute("subject") {
-            Sentence::lead_with(&mut taken.state, &Part::named_in(&subject));
+    /// A figure's current step, or else its `state` with the subject that its author has named at the head.
+    fn figure_headline(
+        &self,
+        model: &Model,
+        host: &impl Host,
+        mut state: Vec<Sentence>,
+    ) -> Option<Candidate> {
+        if let Some(cue) = model.performance().map(Performance::cue) {
+            return Some(Candidate::whole(Source::Step, cue.sentences()));
         }
+        let subject = host.attribute("subject");
+        if let Some(subject) = &subject {
+            Sentence::lead_with(&mut state, &Part::named_in(subject));
+        }
+        let parts = self.parts();
+        let is_about_tree =
+            parts.tree && !(parts.clients || parts.history || parts.disk || parts.revisions);
+        if is_about_tree {
+            clients_first(&mut state);
+        }
+        (subject.is_some() || is_about_tree).then(|| Candidate::whole(Source::Subject, state))
+    }
+
+    /// Lights up what the current step of a figure is about.
+    fn light_step(&mut self, model: &Model) {
+        let cue = model.performance().map(Performance::cue);
         // The pointer lights things up, too. Its light stays unless the step changes.
         let marked = cue.map(|cue| Rc::new(cue.about.clone()));
         if marked != self.marked || *self.desk.light == About::default() {

@@ -1,10 +1,12 @@
 //! The search for a disaster. Each refresh starts the timer for the next slice of a search that is not over.
 
+use quorumscope_core::view::Scope;
+
 use super::{Controller, Effect, Host, Pictures};
 use crate::input::face::Face;
-use crate::state::action::{Action, Timer};
+use crate::state::action::Timer;
 use crate::state::desk::Dialog;
-use crate::state::disaster::{self, Wish};
+use crate::state::disaster::{self, Disaster, Wish};
 use crate::state::model::Model;
 use crate::state::what_if::{Change, Prediction, WhatIf};
 
@@ -17,65 +19,84 @@ impl<P: Pictures> Controller<P> {
         let Some(disaster) = model.disaster.as_mut().filter(|own| own.is_searching()) else {
             return false;
         };
-        if disaster.go_on() {
+        if disaster.go_on(|| host.clock()) {
             self.start_timer(Timer::Search, 0.0);
             return host.clock() - self.refreshed_at > TELL_MS;
         }
-        self.act(
-            model,
-            host,
-            Action::Disaster(Wish::Play { has_rule: false }),
-        );
+        self.play_disaster(model, host, false);
         true
     }
 
-    /// Searches for a run that shows what a rule is for, or plays it.
-    pub(super) fn search(&mut self, model: &mut Model, action: &Action) {
-        let mut outcome = Ok(());
-        match *action {
-            Action::WhatIf(list @ WhatIf::List(_)) => {
-                model.look();
-                (self.desk.dialog, self.desk.what_if) = (Some(Dialog::Scenarios), Some(list));
+    pub(super) fn what_if(&mut self, model: &mut Model, wish: WhatIf) {
+        match wish {
+            WhatIf::List(_) => {
+                self.open_dialog(model, Dialog::Scenarios);
+                self.desk.what_if = Some(wish);
             }
-            Action::WhatIf(WhatIf::Find(change, prediction)) => {
+            WhatIf::Find(change, prediction) => {
                 model.compare(false);
                 self.load(model, &change.script(), None);
                 self.show_address(model, "");
-                outcome = disaster::start(model, Some(prediction));
+                start_search(model, Some(prediction));
             }
-            Action::WhatIf(WhatIf::Run) => {
+            WhatIf::Run => {
                 model.disaster = None;
                 model.play();
             }
-            Action::Disaster(Wish::Find) => {
-                let is_what_if = self.desk.face == Face::Laboratory
-                    && Change::has_cluster(model.player().header());
-                outcome = disaster::start(model, is_what_if.then_some(Prediction::Skipped));
+        }
+    }
+
+    /// Searches for a run that shows what a rule is for, or plays it.
+    pub(super) fn search(&mut self, model: &mut Model, host: &impl Host, wish: Wish) {
+        let is_laboratory = self.desk.face == Face::Laboratory;
+        match wish {
+            Wish::Find => {
+                let is_what_if = is_laboratory && Change::has_cluster(model.player().header());
+                start_search(model, is_what_if.then_some(Prediction::Skipped));
             }
             // In the laboratory, the found run is the reader's to explore. A figure's text speaks of the author's run.
-            Action::Disaster(Wish::Stop) if self.desk.face == Face::Laboratory => {
-                model.disaster = None;
+            Wish::Stop if is_laboratory => {
+                model.close_disaster();
                 self.effects.push(Effect::FocusLaboratory);
             }
-            Action::Disaster(Wish::Stop) if let Some(disaster) = model.disaster.take() => {
-                disaster.end(model);
-            }
-            Action::Disaster(Wish::Play { has_rule })
-                if let Some(mut found) = model.disaster.take() =>
-            {
-                if let Some(script) = found.script(has_rule)
-                    && self.load(model, &script, None)
-                {
-                    found.present(model);
-                    // The steps speak of servers and their logs.
-                    self.desk.shows_clients &= found.account.is_none();
+            Wish::Stop => {
+                if let Some(disaster) = model.disaster.take() {
+                    disaster.end(model);
                 }
-                model.disaster = Some(found);
             }
-            _ => {}
+            Wish::Play { has_rule } => self.play_disaster(model, host, has_rule),
         }
-        if let Err(complaint) = outcome {
-            model.warn("There is no disaster to be found.", &complaint.text);
+    }
+
+    /// Shows the run that was found, or else the reader's own run with its violation. After a change of the rule, the run plays.
+    fn play_disaster(&mut self, model: &mut Model, host: &impl Host, has_rule: bool) {
+        let Some(mut found) = model.disaster.take().or_else(|| Disaster::of_run(model)) else {
+            return;
+        };
+        let plays = found.has_rule() != has_rule && !host.prefers_stills();
+        if let Some(script) = found.script(has_rule)
+            && self.load(model, &script, None)
+        {
+            found.present(model);
+            // Without clients, the steps speak of servers and their logs.
+            let has_clients = !model.player().view(&Scope::of_log(1, 0)).clients.is_empty();
+            self.desk.shows_clients &= has_clients || found.account.is_none();
+            if self.desk.face == Face::Laboratory {
+                self.show_address(model, "");
+            }
+            let speed = plays.then(|| found.replay(model)).flatten();
+            // A speed that the reader has chosen stays.
+            if let Some(speed) = speed.filter(|_| model.playback.adapts) {
+                model.set_speed(speed);
+                self.has_scenario_speed = true;
+            }
         }
+        model.disaster = Some(found);
+    }
+}
+
+fn start_search(model: &mut Model, prediction: Option<Prediction>) {
+    if let Err(complaint) = disaster::start(model, prediction) {
+        model.warn("There is no disaster to be found.", &complaint.text);
     }
 }

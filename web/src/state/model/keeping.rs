@@ -29,6 +29,8 @@ pub(crate) struct Keeping {
     /// Whether another run was opened, and the desk has yet to follow.
     pub(crate) is_fresh: bool,
     pub(super) opening: Option<Opening>,
+    /// The real time in milliseconds, which limits each slice of an opening.
+    pub(super) clock: fn() -> f64,
     /// Whether a run that was opened is about to take this one's place.
     pub(super) is_replaced: bool,
     /// Where Present stood before a reload, until the run is there again.
@@ -37,7 +39,7 @@ pub(crate) struct Keeping {
 
 impl Model {
     /// From now on, a run that another replaces is kept: in the browser's storage if `stores`, and else in memory.
-    pub(crate) fn keep_runs(&mut self, stores: bool) {
+    pub(crate) fn keep_runs(&mut self, stores: bool, clock: fn() -> f64) {
         self.keeping = Some(Box::new(Keeping {
             library: Library::new(stores),
             scenario: None,
@@ -45,6 +47,7 @@ impl Model {
             is_addressed: true,
             is_fresh: false,
             opening: None,
+            clock,
             is_replaced: false,
             bookmark: None,
         }));

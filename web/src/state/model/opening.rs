@@ -6,8 +6,8 @@ use quorumscope_core::history::Restorer;
 use quorumscope_core::script::Protocol;
 use quorumscope_core::time::Time;
 
+use super::keeping::Keeping;
 use super::{Model, Notice};
-use crate::browser::clock;
 use crate::input::settings::Attribute;
 use crate::state::library::record::{self, Record, Unreadable};
 use crate::state::library::{Library, Stamp};
@@ -273,11 +273,15 @@ impl Model {
 
     /// Replays for about `budget` milliseconds, and shows the run if it is there by then.
     pub(crate) fn open_some(&mut self, budget: f64) {
-        let deadline = clock() + budget;
-        let keeping = self.keeping.as_mut();
-        let Some(opening) = keeping.and_then(|keeping| keeping.opening.as_mut()) else {
+        let Some(Keeping {
+            opening: Some(opening),
+            clock,
+            ..
+        }) = self.keeping.as_deref_mut()
+        else {
             return;
         };
+        let deadline = clock() + budget;
         while !opening.replay.restorer.advance(MOVES) {
             if clock() >= deadline {
                 return;

@@ -12,6 +12,7 @@ use crate::input::intent::{Intent, Target};
 use crate::menus::{data, examples};
 use crate::state::action::{Action, Favourite, Request, Tab};
 use crate::state::desk::{Dialog, Refusal};
+use crate::state::disaster;
 use crate::state::inside::Wish;
 use crate::state::lecture::{self, Format};
 use crate::state::scenarios::{self, PLAIN, SCENARIOS};
@@ -182,6 +183,9 @@ impl Page {
             "Crash the leader of each" => run(&["crash leader".to_owned()]),
             "Go on" => Action::NextNote,
             "Back" => Action::PreviousNote,
+            "Replay with the correct rule" => {
+                Action::Disaster(disaster::Wish::Play { has_rule: true })
+            }
             "Return to it" => Action::Switch(0),
             "Back to the question" => Action::Again,
             _ if text == "Next scenario" => {

@@ -121,7 +121,7 @@ impl Page {
         };
         let has = |wanted| attributes.iter().any(|(name, _)| *name == wanted);
         if show == "laboratory" {
-            page.model.keep_runs(true);
+            page.model.keep_runs(true, clock);
         }
         page.send(Input::Poked);
         page.frame();

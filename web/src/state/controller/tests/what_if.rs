@@ -1,12 +1,33 @@
-//! The run that **What if…** finds.
+//! The run that **What if…** finds, and the steps of any other run that goes wrong.
 
+use std::collections::BTreeSet;
+
+use quorumscope_core::history::check_script;
 use quorumscope_core::script::link::encode;
+use quorumscope_core::search::Account;
+use quorumscope_core::time::Time;
 
 use super::guide::find_disaster;
 use super::page::Page;
-use crate::state::action::Action;
+use crate::state::action::{Action, GuideKind, Request};
 use crate::state::disaster::Wish;
+use crate::state::model::Model;
+use crate::state::scenarios::SCENARIOS;
 use crate::state::what_if::Change;
+
+const STEPS: &str = ".account li";
+
+/// Checks that a replay plays from before its first step, and stops at its last.
+#[track_caller]
+fn play_to_end(page: &mut Page) {
+    let account = page.model.account().unwrap().clone();
+    assert!(page.is_playing() && page.now() < account.steps[0].time);
+    page.see(".account li:last-child.ahead");
+    let took = page.until(|page| !page.is_playing());
+    assert!(took > 1_000.0, "{took} ms");
+    assert_eq!(page.now(), account.end);
+    page.lacks(".account .ahead");
+}
 
 #[test]
 fn a_disaster_stands_at_its_harm_also_when_it_is_rewound_reopened_or_shared() {
@@ -25,8 +46,10 @@ fn a_disaster_stands_at_its_harm_also_when_it_is_rewound_reopened_or_shared() {
     page.see(".entry:has(> .deleted)");
     page.lacks(".entry.committed:has(> .deleted)");
     page.act(Action::Disaster(Wish::Play { has_rule: true }));
-    assert_eq!(page.model.account().unwrap().end, page.now());
+    play_to_end(&mut page);
     page.act(Action::Disaster(Wish::Play { has_rule: false }));
+    play_to_end(&mut page);
+    is_at_harm(&mut page);
     for step in &found.steps {
         page.act(Action::Seek(step.time));
     }
@@ -36,4 +59,110 @@ fn a_disaster_stands_at_its_harm_also_when_it_is_rewound_reopened_or_shared() {
     page.open_recent();
     is_at_harm(&mut page);
     is_at_harm(&mut Page::at(&link));
+}
+
+#[test]
+fn a_disaster_keeps_its_steps_and_its_replay_in_a_link_a_file_and_a_stored_run() {
+    let mut page = Page::still();
+    find_disaster(&mut page);
+    let steps = page.texts(STEPS);
+    let script = page.script();
+    page.act(Action::Disaster(Wish::Play { has_rule: true }));
+    let corrected = page.texts(STEPS);
+
+    let linked = Page::at(&format!("#run={}", encode(&script)));
+    let mut filed = Page::still();
+    filed.call(|model| model.open_file("disaster.scope", &script));
+    let mut stored = Page::still();
+    find_disaster(&mut stored);
+    stored.load("servers 5");
+    stored.open_recent();
+    for mut page in [linked, filed, stored] {
+        assert_eq!(page.texts(STEPS), steps);
+        page.act(Action::Seek(Time::ZERO));
+        assert_eq!(page.texts(STEPS), steps);
+        page.push("Replay with the correct rule");
+        assert_eq!(page.texts(STEPS), corrected);
+        play_to_end(&mut page);
+        page.lacks(".has-harm, .notice");
+    }
+}
+
+#[test]
+fn every_scenario_with_a_violation_has_its_steps_and_a_changed_rule_has_its_replay() {
+    let mut protocols = BTreeSet::new();
+    for scenario in SCENARIOS {
+        if !scenario.script.contains("expect violated") {
+            continue;
+        }
+        let mut model = Model::open(scenario.script, &[]);
+        *model.player_mut() = check_script(scenario.script).unwrap();
+        model.follow_violation();
+        let account = model.violation_steps().expect(scenario.file);
+        assert!(account.steps.len() > 1, "{}", scenario.file);
+        assert_eq!(Some(account.end), model.player().time_of_harm());
+        protocols.insert(model.player().header().protocol.name());
+        if model.offers_correct_replay() {
+            let script = Account::script_until_harm(model.player()).unwrap();
+            let corrected = Account::corrected(&script).expect(scenario.file);
+            assert_eq!(corrected.harm, None, "{}", scenario.file);
+        }
+    }
+    assert!(protocols.len() > 1, "{protocols:?}");
+}
+
+#[test]
+fn a_scenario_offers_the_correct_replay_at_its_violation() {
+    let mut page = Page::at("?scenario=variant-last-term-only");
+    for _ in 0..2 {
+        assert!(!page.text(".narration").contains("Replay"));
+        page.push("Go on");
+        page.advance(500);
+    }
+    page.lacks(".account");
+    page.click_named(".changed-rules button", "Replay with the correct rule");
+    page.reads(".disaster h2", "no harm is done");
+}
+
+#[test]
+fn a_long_run_by_hand_lists_its_last_steps_and_stays_in_my_runs_after_the_replay() {
+    let mut page = Page::still();
+    page.load("servers 3\noff majority_quorum");
+    let leader = page.elect();
+    for _ in 0..30 {
+        page.call(|model| {
+            model
+                .run("request leader")
+                .and_then(|_| model.run("wait 2s"))
+                .unwrap()
+        });
+    }
+    page.run(&format!("isolate {leader}"));
+    page.run(&format!("request {leader}"));
+    page.advance(2_000);
+    page.reads(".told .guide-body > p", "earlier steps are left out");
+    assert!(page.count(STEPS) <= 17);
+    page.see(".account .deviation");
+    page.see(".account li:last-child.harm");
+    let script = page.script();
+    page.push("Replay with the correct rule");
+    page.reads(".disaster h2", "no harm is done");
+    page.load("servers 5");
+    let runs = page.model.recent_runs();
+    let is_kept = runs.into_iter().any(|run| {
+        page.act(Action::Runs(Request::Open(run.id)));
+        page.script() == script
+    });
+    assert!(is_kept);
+}
+
+#[test]
+fn a_folded_guide_gives_its_room_back_until_the_next_run() {
+    let mut page = Page::still();
+    find_disaster(&mut page);
+    page.see(".qs.has-narration.shows-account .disaster.open");
+    page.act(Action::Fold(GuideKind::Lesson));
+    page.lacks(".shows-account, .guide.disaster.open");
+    find_disaster(&mut page);
+    page.see(".shows-account .disaster.open");
 }

@@ -4,7 +4,7 @@ use quorumscope_core::random::{Bits, Random, Stream};
 use quorumscope_core::script::{Protocol, link};
 
 use super::*;
-use crate::browser::fake::{Storage, WINDOW, Window};
+use crate::browser::fake::{Storage, WINDOW, Window, clock};
 use crate::state::launch::launch;
 use crate::state::lecture::Lecture;
 use crate::state::library::MAX_VIEWED_RUNS;
@@ -29,7 +29,7 @@ impl Tab {
     fn load(window: Window) -> Self {
         WINDOW.set(window.clone());
         let mut model = Model::open(BLANK, &[]);
-        model.keep_runs(true);
+        model.keep_runs(true, clock);
         Self { window, model }
     }
 
@@ -306,7 +306,7 @@ fn a_reload_keeps_an_act_in_the_addressed_file_of_an_earlier_release_or_in_its_s
         let load = || {
             let mut tab = Tab::load(window.clone());
             (tab.model, _) = launch(&file, "", "laboratory", start, &[]);
-            tab.model.keep_runs(true);
+            tab.model.keep_runs(true, clock);
             tab
         };
         let mut tab = load();
@@ -333,7 +333,7 @@ fn a_saved_run_stands_at_the_instant_that_its_address_names() {
     let fragment = format!("#run={}&at=420ms", link::encode(&file));
     for (script, fragment, start) in [(&file[..], "", "420ms"), ("", &fragment, "")] {
         let (mut model, _) = launch(script, fragment, "laboratory", start, &[]);
-        model.keep_runs(true);
+        model.keep_runs(true, clock);
         assert!(!model.open_source(false));
         assert_eq!(model.player.now(), Time::from_millis(420));
     }
@@ -369,7 +369,7 @@ fn a_saved_run_opens_whole_however_its_text_arrives() {
         },
         |model, text| {
             *model = Model::open(text, &[]);
-            model.keep_runs(true);
+            model.keep_runs(true, clock);
             assert!(model.open_source(false));
         },
     ];
@@ -392,7 +392,7 @@ fn a_saved_run_opens_whole_however_its_text_arrives() {
 #[test]
 fn a_saved_run_with_other_settings_says_that_its_branches_are_left_out() {
     let mut model = Model::open(&saved_file("S2"), &[("seed".into(), "9".into())]);
-    model.keep_runs(true);
+    model.keep_runs(true, clock);
     assert!(model.open_source(false));
     assert_eq!(model.player.branches().len(), 1);
     assert!(
@@ -408,7 +408,7 @@ fn a_reload_keeps_the_acts_in_an_addressed_file_and_else_shows_the_file_as_it_is
     let load = |window: &Window, file: &str| {
         let mut tab = Tab::load(window.clone());
         tab.model = Model::open(file, &[]);
-        tab.model.keep_runs(true);
+        tab.model.keep_runs(true, clock);
         tab
     };
     for (acts, server, resumes) in [
