@@ -70,14 +70,23 @@ fn a_disaster_keeps_its_steps_and_its_replay_in_a_link_a_file_and_a_stored_run()
     page.act(Action::Disaster(Wish::Play { has_rule: true }));
     let corrected = page.texts(STEPS);
 
-    let linked = Page::at(&format!("#run={}", encode(&script)));
-    let mut filed = Page::still();
-    filed.call(|model| model.open_file("disaster.scope", &script));
-    let mut stored = Page::still();
-    find_disaster(&mut stored);
-    stored.load("servers 5");
-    stored.open_recent();
-    for mut page in [linked, filed, stored] {
+    let ways: [fn(&str) -> Page; 3] = [
+        |script| Page::at(&format!("#run={}", encode(script))),
+        |script| {
+            let mut page = Page::still();
+            page.call(|model| model.open_file("disaster.scope", script));
+            page
+        },
+        |_| {
+            let mut page = Page::still();
+            find_disaster(&mut page);
+            page.load("servers 5");
+            page.open_recent();
+            page
+        },
+    ];
+    for open in ways {
+        let mut page = open(&script);
         assert_eq!(page.texts(STEPS), steps);
         page.act(Action::Seek(Time::ZERO));
         assert_eq!(page.texts(STEPS), steps);
@@ -127,8 +136,9 @@ fn a_scenario_offers_the_correct_replay_at_its_violation() {
 #[test]
 fn a_long_run_by_hand_lists_its_last_steps_and_stays_in_my_runs_after_the_replay() {
     let mut page = Page::still();
-    page.load("servers 3\noff majority_quorum");
+    page.load("servers 3\noff up_to_date_vote");
     let leader = page.elect();
+    let laggard = if leader == "S1" { "S2" } else { "S1" };
     for _ in 0..30 {
         page.call(|model| {
             model
@@ -137,8 +147,12 @@ fn a_long_run_by_hand_lists_its_last_steps_and_stays_in_my_runs_after_the_replay
                 .unwrap()
         });
     }
-    page.run(&format!("isolate {leader}"));
-    page.run(&format!("request {leader}"));
+    page.run(&format!("isolate {laggard}"));
+    page.run("request leader");
+    page.advance(100);
+    page.run("crash leader");
+    page.run("heal all");
+    page.run(&format!("timeout {laggard}"));
     page.advance(2_000);
     page.reads(".told .guide-body > p", "earlier steps are left out");
     assert!(page.count(STEPS) <= 17);
