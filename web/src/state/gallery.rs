@@ -1,9 +1,13 @@
 //! Everything that the gallery can open, by topic: scenarios, examples and changed rules.
 
+mod keywords;
+mod query;
+
 use quorumscope_core::raft::FigurePart;
 use quorumscope_core::script::Protocol;
 use quorumscope_core::spec::Ability;
 
+use self::query::Query;
 use super::scenarios::{SCENARIOS, Scenario};
 use super::what_if::{self, Change};
 use crate::menus::examples::{self, EXAMPLES, Example};
@@ -113,7 +117,8 @@ impl Entry {
         }
     }
 
-    fn has_words(&self, query: &str) -> bool {
+    /// Everything that the search reads of the entry.
+    fn text(&self) -> String {
         let mut texts = vec![self.topic, self.heading, self.title, self.about];
         if let Some(scenario) = self.scenario {
             texts.extend([scenario.title, scenario.about, scenario.file]);
@@ -121,8 +126,11 @@ impl Entry {
         if let Opens::Change(change) = self.opens {
             texts.push(change.name());
         }
-        let text = texts.join(" ").to_ascii_lowercase();
-        query.split_whitespace().all(|word| text.contains(word))
+        texts.extend(keywords::of(self.title));
+        if let Some(scenario) = self.scenario {
+            texts.extend(keywords::of(scenario.file));
+        }
+        texts.join(" ")
     }
 }
 
@@ -189,12 +197,18 @@ pub(crate) fn of_topic(topic: &str, protocol: Protocol) -> Vec<Entry> {
     own
 }
 
-/// The entries that contain every word of a query, each once, under their topics.
+/// The entries that have the most words of a query, each once, under their topics. Usually they have all of them.
 pub(crate) fn search(query: &str) -> Vec<Entry> {
-    let query = query.to_ascii_lowercase();
+    let query = Query::new(query);
+    let entries = entries();
+    let misses: Vec<_> = (entries.iter())
+        .map(|entry| query.missing_words(&entry.text()))
+        .collect();
+    let fewest = misses.iter().flatten().min();
     let mut found: Vec<Entry> = Vec::new();
-    for entry in entries() {
-        if entry.has_words(&query) && found.iter().all(|other| other.title != entry.title) {
+    for (entry, missing) in entries.into_iter().zip(&misses) {
+        let is_best = missing.is_some() && missing.as_ref() == fewest;
+        if is_best && found.iter().all(|other| other.title != entry.title) {
             found.push(Entry {
                 heading: entry.topic,
                 ..entry
@@ -231,6 +245,50 @@ mod tests {
             let found = titles(&search(query));
             let is_found = found.iter().any(|title| title.starts_with(wanted));
             assert!(is_found && found.len() < 10, "{query}: {found:?}");
+        }
+    }
+
+    #[test]
+    fn the_search_knows_other_forms_the_glossary_and_keywords() {
+        for (query, wanted) in [
+            ("session expiry", "An ephemeral znode expires"),
+            ("Elections", "Five servers elect a leader"),
+            ("linearisability", "A linearizable read waits"),
+            ("caching", "Caches spare the origin"),
+            ("quorum loss", "Without a majority"),
+            ("pings", "A follower learns that an entry is committed"),
+            ("what is a split-brain?", "A network partition leaves two"),
+            ("log replication", "A write is committed by a majority"),
+            ("failover", "The leader crashes, and another"),
+            ("fail-over", "A backup takes over"),
+            ("log compaction", "A follower that missed too much"),
+            ("joint consensus", "From three to five servers"),
+            ("mutual exclusion", "A lock without the herd effect"),
+            ("2PC", "Two-phase commit: everybody"),
+            ("consistent hashing", "A node joins Chord"),
+            ("snaps", "A new server starts from a snapshot"),
+            ("barrier tutorial", "A barrier"),
+        ] {
+            let found = titles(&search(query));
+            let is_found = found.iter().any(|title| title.starts_with(wanted));
+            assert!(is_found && found.len() < 45, "{query}: {found:?}");
+        }
+        assert_eq!(titles(&search("xylophone")), [""; 0]);
+        assert_eq!(titles(&search("the xylophone of a purple leader")), [""; 0]);
+    }
+
+    #[test]
+    fn every_keyword_leads_to_an_entry() {
+        let entries = entries();
+        for (words, names) in keywords::KEYWORDS {
+            for name in *names {
+                let is_named = |entry: &Entry| {
+                    let file = entry.scenario.map(|scenario| scenario.file);
+                    let mut own = file.into_iter().chain([entry.title]);
+                    own.any(|own| keywords::is_meant(name, own))
+                };
+                assert!(entries.iter().any(is_named), "{words}: {name}");
+            }
         }
     }
 
