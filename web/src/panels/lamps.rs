@@ -6,6 +6,7 @@ use quorumscope_core::check::Doubt;
 use quorumscope_core::view::{InvariantView, View};
 use yew::prelude::*;
 
+use super::harms;
 use crate::state::action::Action;
 use crate::widgets::words::{Domain, Words};
 
@@ -47,14 +48,17 @@ pub fn Lamps(props: &LampsProps) -> Html {
     let has_given_up = undecided
         .map(|lamp| lamp.reason)
         .any(|reason| reason != Doubt::NotChecked);
-    let says = match broken.len() {
-        0 if has_given_up => "Not decided".to_owned(),
-        0 if held.iter().any(|lamp| !lamp.holds) => {
+    let violated: Vec<_> = broken.iter().map(|lamp| lamp.name).collect();
+    let says = match broken.first() {
+        None if has_given_up => "Not decided".to_owned(),
+        None if held.iter().any(|lamp| !lamp.holds) => {
             "Safe so far, but an assumption is unmet".to_owned()
         }
-        0 => "Safe so far".to_owned(),
-        1 => format!("1 of {all} properties is violated"),
-        many => format!("{many} of {all} properties are violated"),
+        None => "Safe so far".to_owned(),
+        Some(first) => match harms::worst(&violated) {
+            Some(harm) => harm.to_owned(),
+            None => format!("“{}” is violated", first.title),
+        },
     };
     html! {
         <div class={classes!("lamps", (all == 0).then_some("bare"), (has_given_up && broken.is_empty()).then_some("undecided"))} data-holds={broken.is_empty().to_string()}>

@@ -11,6 +11,7 @@ pub(crate) mod data;
 pub(crate) mod disaster;
 pub mod given;
 pub(crate) mod guide;
+mod harms;
 pub mod header;
 pub(crate) mod inside;
 pub mod inspector;

@@ -84,6 +84,10 @@ fn a_violation_is_the_headline_from_its_instant_on() {
     }
     page.reads(".has-harm .state p:first-child", "S3 leads term 2 without");
     page.reads(".narration .clash", "Leader completeness");
+    assert_eq!(
+        page.text(".lamps summary"),
+        "A leader lacks a committed entry"
+    );
     page.run("crash S2");
     page.reads(".state p:first-child", "S3 leads term 2 without");
     page.reads(".state p + p", "S2");
