@@ -126,7 +126,7 @@ pub use {
     kinds::{ClientStatus, EntryKind, RecipeStatus},
     progress::{Progress, progress_of},
     story::{News, NewsKind},
-    suggest::{abbreviate, complete_suggestions, tried_suggestions},
+    suggest::{abbreviate, complete_suggestions, is_repetition, tried_suggestions},
     tree::is_behind,
 };
 

@@ -175,8 +175,49 @@ impl Player {
     /// Goes to the run of this branch's script without the act at `place`, at the same instant. The old branch is
     /// kept. Returns a sentence for each later command that is refused now.
     pub fn undo(&mut self, place: usize) -> Result<Vec<String>, RunError> {
+        self.undo_by(|player| player.leave_out(place))
+    }
+
+    /// Whether the reader's latest change is that of a setting by [`Self::vary`], with no act after it.
+    #[doc(hidden)]
+    pub fn is_just_varied(&self) -> bool {
+        self.varied_from().is_some()
+    }
+
+    /// Returns to the settings from before that change, at the same instant. [`Self::redo`] takes that back.
+    #[doc(hidden)]
+    pub fn undo_variation(&mut self) {
+        if let Some(branch) = self.varied_from() {
+            // Going to a branch that exists does not fail.
+            let _ = self.undo_by(|player| {
+                player.join(branch);
+                Ok(Vec::new())
+            });
+        }
+    }
+
+    /// The nearest branch with other settings of the same protocol that this one comes from, if this one only repeats its acts.
+    fn varied_from(&self) -> Option<usize> {
+        let own = self.branch();
+        let mut place = own.from?.0 as usize;
+        while is_same_cluster(&self.branches[place].recording.header, self.header()) {
+            place = self.branches[place].from?.0 as usize;
+        }
+        let earlier = &self.branches[place].recording;
+        // A repeated command may name other servers, but it keeps its time.
+        let mut times = earlier.commands.iter().map(|timed| timed.at);
+        let mut commands = own.recording.commands.iter();
+        let only_repeats = commands.all(|timed| times.any(|at| at == timed.at));
+        (only_repeats && earlier.header.protocol == self.header().protocol).then_some(place)
+    }
+
+    /// Lets `leave` go to another branch, and notes the way back for [`Self::redo`].
+    fn undo_by(
+        &mut self,
+        leave: impl FnOnce(&mut Self) -> Result<Vec<String>, RunError>,
+    ) -> Result<Vec<String>, RunError> {
         let (from, before, continues) = (self.current, self.position(), self.can_redo());
-        let refused = self.leave_out(place)?;
+        let refused = leave(self)?;
         if !continues {
             self.undone.clear();
         }

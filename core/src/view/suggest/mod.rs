@@ -15,11 +15,12 @@ use serde::Serialize;
 pub use self::clients::abbreviate;
 use super::state::{SHOWN, state_of};
 use super::{CoordinationView, Extent, Scope, View, coordination_with};
-use crate::script::{Names, Step, execute, parse_line_with};
+use crate::script::{ClientAction, Command, Names, Operation, Step, execute, parse_line_with};
 use crate::sentence::Urgency;
 use crate::sim::World;
 use crate::sorted::SortedSet;
 use crate::time::Duration;
+use crate::zookeeper::CreateMode;
 
 /// How soon the state line says something new.
 const SOON: Duration = Duration::from_millis(2_000);
@@ -170,15 +171,43 @@ fn listen(world: &mut World, mut hear: impl FnMut((bool, String)) -> bool) {
     }
 }
 
+/// Whether an idea would only repeat the command that was `done` last. Another client or another path does not make the
+/// creation of a znode new.
+pub fn is_repetition(world: &World, idea: &Suggestion, done: &Command) -> bool {
+    let Some(offered) = command_of(world, &idea.line) else {
+        return false;
+    };
+    match (creation(&offered), creation(done)) {
+        (Some((path, mode)), Some((done_path, done_mode))) => {
+            path == done_path || mode.is_ephemeral() && done_mode.is_ephemeral()
+        }
+        _ => offered == *done,
+    }
+}
+
+fn creation(command: &Command) -> Option<(&str, CreateMode)> {
+    match command {
+        Command::Client {
+            action: ClientAction::Request(Operation::Create { path, mode, .. }),
+            ..
+        } => Some((path, *mode)),
+        _ => None,
+    }
+}
+
 /// Carries a line out, if that is possible now.
 pub(super) fn carry_out(world: &mut World, line: &str) -> bool {
+    command_of(world, line).is_some_and(|command| execute(world, &command).is_ok())
+}
+
+fn command_of(world: &World, line: &str) -> Option<Command> {
     let names = Names {
         servers: Some(world.servers()),
         protocol: Some(world.settings().protocol),
         ..Names::default()
     };
     match parse_line_with(line, 1, &names) {
-        Ok(Some(Step::Command { command, .. })) => execute(world, &command).is_ok(),
-        _ => false,
+        Ok(Some(Step::Command { command, .. })) => Some(command),
+        _ => None,
     }
 }

@@ -6,8 +6,8 @@ use quorumscope_core::experiments::has_load;
 use quorumscope_core::script::Setting;
 use quorumscope_core::view::form::Form;
 use quorumscope_core::view::{
-    Extent, Suggestion, View, complete_suggestions, coordination_with, parameters_of,
-    revisions_with, tried_suggestions,
+    Extent, Suggestion, View, complete_suggestions, coordination_with, is_repetition,
+    parameters_of, revisions_with, tried_suggestions,
 };
 
 use super::{Controller, Host, Pictures};
@@ -262,6 +262,10 @@ impl<P: Pictures> Controller<P> {
             cards.as_ref(),
             std::mem::take(&mut taken.suggestions),
         );
+        let player = model.player();
+        if let Some(last) = player.commands()[..player.commands_done()].last() {
+            (taken.suggestions).retain(|idea| !is_repetition(world, idea, &last.command));
+        }
         if self.desk.in_clients_view {
             // A request has no client, so this view would show little of it.
             taken

@@ -88,8 +88,12 @@ impl Model {
         self.player.last_undoable().filter(|_| !self.is_in_set_up())
     }
 
-    /// Goes to the run without the command at `place`, or without the reader's last act.
+    /// Goes to the run without the command at `place`, or else takes back the reader's last act or change of a setting.
     pub(crate) fn undo(&mut self, place: Option<usize>) {
+        if place.is_none() && self.player.is_just_varied() {
+            self.player.undo_variation();
+            return self.report("This change cannot be undone.", Ok(Vec::new()));
+        }
         let Some(place) = place.or_else(|| self.last_undoable()) else {
             return self.warn(
                 "There is nothing to undo.",

@@ -1,6 +1,7 @@
 //! The acts below the ring, and the suggestions under "Try".
 
 use super::page::Page;
+use crate::state::action::{Action, Request};
 
 /// The lines of the suggestions that can be pressed.
 fn offered(page: &Page) -> Vec<&str> {
@@ -71,9 +72,49 @@ fn an_added_server_has_one_undo_and_removes_nobody_from_a_larger_cluster() {
         let voters = &page.view()["servers"][servers - 1]["configuration"]["voters"];
         assert_eq!(voters.as_array().unwrap().len(), servers);
     }
-    page.click(".undo-last");
+    page.click("[data-undo]");
     assert_eq!(page.count(".ring [data-server]"), 4);
     page.lacks("[data-undo]");
+}
+
+#[test]
+fn undo_takes_back_actions_and_changes_of_size_in_the_order_in_which_they_were_made() {
+    let state = |page: &Page| (page.count(".ring [data-server]"), page.count("[data-undo]"));
+    let (mut page, _) = Page::led();
+    let mut states = vec![state(&page)];
+    for servers in ["3", "7"] {
+        page.choose("[data-picker=servers]", servers);
+        page.elect();
+        states.push(state(&page));
+        page.run("request leader");
+        page.advance(200);
+        states.push(state(&page));
+    }
+    assert_eq!(states, [(5, 0), (3, 0), (3, 1), (7, 1), (7, 2)]);
+    for earlier in states.iter().rev().skip(1) {
+        page.click(".undo-last");
+        assert_eq!(state(&page), *earlier);
+    }
+    page.see(".undo-last:is([disabled], [aria-disabled])");
+    for later in &states[1..] {
+        page.act(Action::Runs(Request::Redo));
+        assert_eq!(state(&page), *later);
+    }
+}
+
+#[test]
+fn try_does_not_offer_what_was_just_done() {
+    let (mut page, _) = Page::led();
+    let offers = |page: &Page, word| offered(page).iter().any(|line| line.contains(word));
+    page.run("client A create /app");
+    assert!(!offers(&page, "create /app"), "{:?}", offered(&page));
+    page.advance(300);
+    assert!(offers(&page, "ephemeral"), "{:?}", offered(&page));
+    page.run("client A create /other ephemeral");
+    for _ in 0..2 {
+        assert!(!offers(&page, "ephemeral"), "{:?}", offered(&page));
+        page.advance(300);
+    }
 }
 
 #[test]
