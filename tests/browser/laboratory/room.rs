@@ -229,12 +229,33 @@ fn a_phone_keeps_the_ring_in_sight_and_the_acts_at_the_thumb() {
     page.tap(".thumb-acts .details");
     see_whole(&page, ".room-panels > .tabs");
     see_whole(&page, ".stage");
+    see_whole(&page, ".state p");
+    assert!(place(&page, ".stage")[1] >= place(&page, ".state")[3]);
 
     page.tap(".thumb-acts .square");
     page.compare_protocols();
     page.eval("$('.qs').scrollTo(0, 0)");
     see_whole(&page, "[data-half=raft] .stage");
     see_whole(&page, "[data-half=zab] .stage");
+}
+
+#[test]
+fn no_page_is_wider_than_a_phone() {
+    let page = Page::blank();
+    for path in ["index.html", "elections.html", "laboratory.html"] {
+        page.open(path);
+        page.ready();
+        for width in [390, 320] {
+            page.show_on(
+                Screen {
+                    width,
+                    ..Screen::PHONE
+                },
+                Scheme::Light,
+            );
+            page.wait_until(&format!("document.documentElement.scrollWidth === {width}"));
+        }
+    }
 }
 
 #[test]
