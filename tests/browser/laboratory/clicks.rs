@@ -335,7 +335,7 @@ fn scenarios_lessons_settings_and_parameters_start_their_runs() {
     page.click(&page.named("dialog li button", "A write is committed by a majority"));
     let at = |place: &str| {
         page.wait_until(&format!(
-            "$('.lesson .place')?.textContent === '{place}' && !$('.lesson .primary').disabled"
+            "$('.lesson .place')?.textContent === '{place}' && !$('.lesson .primary').ariaDisabled"
         ));
     };
     at("1 of 4");

@@ -134,7 +134,7 @@ fn the_result_of_a_switch_names_its_rule_and_outlasts_its_steps() {
     let found = page.view();
     page.click(&page.named(".disaster button", "Close"));
     page.wait_until("!$('.account')");
-    page.see(".qs:focus");
+    page.see(".room-panels:focus");
     assert_eq!(page.view(), found);
 
     page.push("Start again");

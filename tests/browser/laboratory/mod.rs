@@ -13,6 +13,7 @@ mod disaster;
 mod etcd;
 mod faults;
 mod first_visit;
+mod focus;
 mod gallery;
 mod given;
 mod guide;

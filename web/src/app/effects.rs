@@ -56,7 +56,6 @@ impl Shell {
                 }
             }
             _ if !FULL => {}
-            Effect::FocusLaboratory => focus::go_to_laboratory(&self.root),
             Effect::Copy(script) => copy(script, self.root.clone(), on()),
             Effect::Fetch(scenario) => scenario.fetch(&self.host, on()),
             Effect::Address { file, protocol } => {

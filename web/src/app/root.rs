@@ -7,6 +7,7 @@ use yew::prelude::*;
 use super::listeners::Hands;
 use super::screen::Screen;
 use super::shell::Shell;
+use crate::browser::focus_keeper::FocusKeeper;
 use crate::browser::frames::Frames;
 use crate::browser::input_queue;
 use crate::input::face::Face;
@@ -33,6 +34,7 @@ pub struct App {
     screen: Screen,
     frames: Frames,
     hands: Option<Hands>,
+    focus: FocusKeeper,
 }
 
 impl Component for App {
@@ -55,6 +57,7 @@ impl Component for App {
             screen: Screen::new(controller, on, props.shell.folder(), address),
             frames: Frames::new(link.callback(Msg::Frame)),
             hands: None,
+            focus: FocusKeeper::new(&props.shell.root),
         }
     }
 
@@ -82,6 +85,7 @@ impl Component for App {
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
         let shell = &ctx.props().shell;
+        self.focus.after_drawing();
         let is_new = !self.screen.is_first_frame && self.hands.is_none();
         if is_new {
             self.hands = Some(Hands::new(shell, self.screen.on.clone()));

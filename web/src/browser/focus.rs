@@ -41,12 +41,6 @@ pub(crate) fn go_to_next_leader(root: &Element) {
     let _ = next.map(|button| button.unchecked_into::<HtmlElement>().focus());
 }
 
-/// Moves the focus from the story's column to the laboratory itself, which takes the keys.
-pub(crate) fn go_to_laboratory(root: &Element) {
-    let page = find(root, ".qs:has(.narration :focus)");
-    let _ = page.map(|page| page.unchecked_into::<HtmlElement>().focus());
-}
-
 /// Moves the focus to the search field of a `details` element that the reader has just opened.
 pub(crate) fn go_to_search(details: &Element) {
     if let Some(field) = find(details, ":scope[open] [type=search]:placeholder-shown") {

@@ -4,6 +4,7 @@ pub(crate) mod clipboard;
 #[cfg(test)]
 pub(crate) mod fake;
 pub(crate) mod focus;
+pub(crate) mod focus_keeper;
 pub mod frames;
 pub(crate) mod input_queue;
 pub mod picture;

@@ -259,7 +259,9 @@ fn buttons(props: &LessonProps) -> Html {
         _ => {
             let is_under_way = !waits && props.playing;
             let class = (!props.shown.asks()).then_some("primary");
-            html! { <button type="button" {class} disabled={is_under_way} onclick={go(|| Action::NextNote)}>{ "Go on" }</button> }
+            // A button that is really disabled would lose the keyboard's focus at each step.
+            let onclick = (!is_under_way).then(|| go(|| Action::NextNote));
+            html! { <button type="button" {class} aria-disabled={is_under_way.then_some("true")} {onclick}>{ "Go on" }</button> }
         }
     };
     html! {

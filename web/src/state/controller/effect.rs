@@ -31,8 +31,6 @@ pub(crate) enum Effect {
     FocusServer(ServerId),
     /// Move the focus to the next of the leaders that Request offers.
     FocusNextLeader,
-    /// Keep the focus in the laboratory, because the control that has it is about to vanish.
-    FocusLaboratory,
     Theme {
         theme: Theme,
         is_stored: bool,

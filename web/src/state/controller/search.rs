@@ -2,7 +2,7 @@
 
 use quorumscope_core::view::Scope;
 
-use super::{Controller, Effect, Host, Pictures};
+use super::{Controller, Host, Pictures};
 use crate::input::face::Face;
 use crate::state::action::Timer;
 use crate::state::desk::Dialog;
@@ -55,10 +55,7 @@ impl<P: Pictures> Controller<P> {
                 start_search(model, is_what_if.then_some(Prediction::Skipped));
             }
             // In the laboratory, the found run is the reader's to explore. A figure's text speaks of the author's run.
-            Wish::Stop if is_laboratory => {
-                model.close_disaster();
-                self.effects.push(Effect::FocusLaboratory);
-            }
+            Wish::Stop if is_laboratory => model.close_disaster(),
             Wish::Stop => {
                 if let Some(disaster) = model.disaster.take() {
                     disaster.end(model);
