@@ -42,17 +42,18 @@ fn random_keys_on_random_controls_never_leave_the_focus_on_the_body() {
 #[test]
 fn a_panel_keeps_the_focus_of_a_button_that_goes_away_or_is_disabled() {
     let (page, _) = Page::led();
-    for (button, panel) in [
-        ("[data-undo]", ".room-panels :focus"),
-        (".undo-last", ".top:focus, .top :focus"),
-    ] {
-        page.run("request leader");
+    let press = |button: &str| {
         page.see(button);
         page.eval(&format!("$('{button}').focus()"));
         page.press("Enter");
-        page.wait_until("!$('[data-undo]')");
-        page.see(&format!(":is({panel}):not(button)"));
-    }
+    };
+    page.run("request leader");
+    press("[data-undo]");
+    page.see(".feed:focus");
+    page.ask(r#"cluster.load('ask "Safe?" choice "Yes" right choice "No" wrong\nwait 1s')"#);
+    page.advance(1);
+    press(".choices button");
+    page.see(".quiz:focus");
 }
 
 #[test]

@@ -77,19 +77,16 @@ impl<'a> Narration<'a> {
             scenario: self.screen.desk.scenario,
             on: on.clone(),
         };
-        // A scenario hides the guide of its violation, and with it the button for the replay.
-        let offers_replay = self.shows_lesson()
-            && !shown.view.violations.is_empty()
-            && model.offers_correct_replay();
+        let offers_replay = !shown.view.violations.is_empty() && model.offers_correct_replay();
         html! {
             <div class="narration">
-                { changed_rules::notices(model, offers_replay, on) }
+                { changed_rules::notices(model, on) }
                 if let Some(disaster) = &model.disaster {
                     { disaster::guide(disaster, model, fold, on) }
                 } else if let Some(progress) = &shown.example {
                     { guide::example(progress, fold, on) }
                 } else {
-                    <LessonGuide {lesson} {fold} />
+                    <LessonGuide {lesson} {fold} {offers_replay} />
                 }
                 if !shown.has_open_question {
                     { guide::violations(&shown.view, self.violation_steps(), model, self.fold(GuideKind::Violation), on) }

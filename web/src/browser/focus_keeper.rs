@@ -13,8 +13,10 @@ use js_sys::{Object, Reflect};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::{Closure, JsValue, wasm_bindgen};
 use web_sys::{Element, Event};
+use yew::platform::spawn_local;
 
 use super::focus::focused_within;
+use super::input_queue;
 
 /// The elements that may take the focus from a control inside them.
 const PANEL: &str =
@@ -105,7 +107,9 @@ impl Watch {
             let watch = self.clone();
             Timeout::new(0, move || {
                 watch.is_check_planned.set(false);
-                watch.check();
+                // After a slow drawing, Yew has put off the components' effects.
+                input_queue::flush();
+                spawn_local(async move { watch.check() });
             })
             .forget();
         }

@@ -7,7 +7,6 @@ use quorumscope_core::sim;
 use quorumscope_core::spec::Ability;
 use yew::prelude::*;
 
-use super::disaster::CORRECT_REPLAY;
 use super::guide::button;
 use crate::state::action::Action;
 use crate::state::disaster::{Stage, Wish};
@@ -72,9 +71,8 @@ pub(crate) fn has_notices(model: &Model) -> bool {
     model.has_changed_rule() || is_older_zab(model) || loses_frames(model)
 }
 
-/// The head of the story's column: all changed rules, and the way back to the real ones. With `offers_replay`, that way
-/// may be a replay.
-pub(crate) fn notices(model: &Model, offers_replay: bool, on: &Callback<Action>) -> Html {
+/// The head of the story's column: all changed rules, and the way back to the real ones.
+pub(crate) fn notices(model: &Model, on: &Callback<Action>) -> Html {
     let (player, variant) = (model.player(), variant_of(model));
     let header = player.header();
     // A lesson has its own way forward, and the buttons would give away the answer to a question.
@@ -98,9 +96,6 @@ pub(crate) fn notices(model: &Model, offers_replay: bool, on: &Callback<Action>)
             { variant_notice(model) }
             { behaviour_notice(model) }
             { for header.rules_off.iter().map(|name| switch_notice(header.protocol, name)) }
-            if offers_replay {
-                { button("", CORRECT_REPLAY, Action::Disaster(Wish::Play { has_rule: true }), on) }
-            }
             if has_buttons {
                 { back() }
                 if stage.is_none() && (variant.is_some() || model.lacks_a_rule()) {

@@ -4,9 +4,11 @@ use quorumscope_core::history::{Lesson as Place, Note, Prediction, Quiz, Waiting
 use quorumscope_core::script::Choice;
 use yew::prelude::*;
 
+use super::disaster::CORRECT_REPLAY;
 use super::guide::{Fold, Guide, button, step};
 use crate::fixed::Fixed;
 use crate::state::action::Action;
+use crate::state::disaster::Wish;
 use crate::state::scenarios;
 use crate::state::snapshot::Snapshot;
 use crate::widgets::words::free_text;
@@ -112,6 +114,8 @@ pub fn Lesson(props: &LessonProps) -> Html {
 pub(crate) struct LessonGuideProps {
     pub(crate) lesson: LessonProps,
     pub(crate) fold: Fold,
+    /// Whether the current step offers the replay with the correct rule. The steps hide the guide of a violation.
+    pub(crate) offers_replay: bool,
 }
 
 /// Whether the script tells or asks anything now.
@@ -121,12 +125,8 @@ pub(crate) fn has_words(shown: &Snapshot) -> bool {
 
 /// The same words in the laboratory's column, below the steps that have led to them.
 #[function_component]
-pub(crate) fn LessonGuide(
-    LessonGuideProps {
-        lesson: props,
-        fold,
-    }: &LessonGuideProps,
-) -> Html {
+pub(crate) fn LessonGuide(guide: &LessonGuideProps) -> Html {
+    let props = &guide.lesson;
     let (shown, on) = (&props.shown, &props.on);
     if let Some(quiz) = &shown.quiz {
         return quiz_panel(quiz, props);
@@ -142,7 +142,7 @@ pub(crate) fn LessonGuide(
     });
     let class = classes!("lesson", is_left(shown).then_some("left"));
     html! {
-        <Guide fold={fold.clone()} {class} title={title(shown).unwrap_or("Steps").to_owned()} next={Some(buttons(props))}>
+        <Guide fold={guide.fold.clone()} {class} title={title(shown).unwrap_or("Steps").to_owned()} next={Some(buttons(props))}>
             if is_left(shown) {
                 { words(shown) }
             } else {
@@ -151,6 +151,9 @@ pub(crate) fn LessonGuide(
                     <div aria-live="polite">{ words(shown) }</div>
                     { for Question::of(shown).map(|question| choices(&question, on)) }
                 </div>
+                if guide.offers_replay {
+                    { button("replay", CORRECT_REPLAY, Action::Disaster(Wish::Play { has_rule: true }), on) }
+                }
             }
         </Guide>
     }

@@ -95,7 +95,7 @@ fn undo_takes_back_actions_and_changes_of_size_in_the_order_in_which_they_were_m
         page.click(".undo-last");
         assert_eq!(state(&page), *earlier);
     }
-    page.see(".undo-last:is([disabled], [aria-disabled])");
+    page.see(".undo-last[aria-disabled=true]");
     for later in &states[1..] {
         page.act(Action::Runs(Request::Redo));
         assert_eq!(state(&page), *later);

@@ -124,12 +124,12 @@ fn every_scenario_with_a_violation_has_its_steps_and_a_changed_rule_has_its_repl
 fn a_scenario_offers_the_correct_replay_at_its_violation() {
     let mut page = Page::at("?scenario=variant-last-term-only");
     for _ in 0..2 {
-        assert!(!page.text(".narration").contains("Replay"));
+        page.lacks(".replay");
         page.push("Go on");
         page.advance(500);
     }
     page.lacks(".account");
-    page.click_named(".changed-rules button", "Replay with the correct rule");
+    page.click_named(".lesson .replay", "Replay with the correct rule");
     page.reads(".disaster h2", "no harm is done");
 }
 
