@@ -66,6 +66,11 @@ fn switch_notice(protocol: Protocol, name: &str) -> Html {
     html! { <p class="variant" data-rule-off={name.to_owned()}><b>{ head }</b>{ text }</p> }
 }
 
+/// Whether [`notices`] has anything to say.
+pub(crate) fn has_notices(model: &Model) -> bool {
+    model.has_changed_rule() || is_older_zab(model) || loses_frames(model)
+}
+
 /// The head of the story's column: all changed rules, and the way back to the real ones.
 pub(crate) fn notices(model: &Model, on: &Callback<Action>) -> Html {
     let (player, variant) = (model.player(), variant_of(model));

@@ -4,9 +4,11 @@ use quorumscope_core::history::{Lesson as Place, Note, Prediction, Quiz, Waiting
 use quorumscope_core::script::Choice;
 use yew::prelude::*;
 
-use super::guide::{Guide, button, step};
+use super::disaster::CORRECT_REPLAY;
+use super::guide::{Fold, Guide, button, step};
 use crate::fixed::Fixed;
 use crate::state::action::Action;
+use crate::state::disaster::Wish;
 use crate::state::scenarios;
 use crate::state::snapshot::Snapshot;
 use crate::widgets::words::free_text;
@@ -95,7 +97,7 @@ pub fn Lesson(props: &LessonProps) -> Html {
         return quiz_panel(quiz, props);
     }
     html! {
-        if !shown.notes.is_empty() || shown.waiting.is_some() {
+        if has_words(shown) {
             <div class="lesson" role="region" aria-label="Lesson">
                 <div class="words" aria-live="polite">
                     { for title(shown).map(|title| html! { <h2>{ title }</h2> }) }
@@ -108,14 +110,28 @@ pub fn Lesson(props: &LessonProps) -> Html {
     }
 }
 
+#[derive(Properties, PartialEq)]
+pub(crate) struct LessonGuideProps {
+    pub(crate) lesson: LessonProps,
+    pub(crate) fold: Fold,
+    /// Whether the current step offers the replay with the correct rule. The steps hide the guide of a violation.
+    pub(crate) offers_replay: bool,
+}
+
+/// Whether the script tells or asks anything now.
+pub(crate) fn has_words(shown: &Snapshot) -> bool {
+    !shown.notes.is_empty() || shown.waiting.is_some()
+}
+
 /// The same words in the laboratory's column, below the steps that have led to them.
 #[function_component]
-pub(crate) fn LessonGuide(props: &LessonProps) -> Html {
+pub(crate) fn LessonGuide(guide: &LessonGuideProps) -> Html {
+    let props = &guide.lesson;
     let (shown, on) = (&props.shown, &props.on);
     if let Some(quiz) = &shown.quiz {
         return quiz_panel(quiz, props);
     }
-    if shown.notes.is_empty() && shown.waiting.is_none() {
+    if !has_words(shown) {
         return Html::default();
     }
     let number = shown.lesson.map_or(0, |place| place.part).max(1);
@@ -126,7 +142,7 @@ pub(crate) fn LessonGuide(props: &LessonProps) -> Html {
     });
     let class = classes!("lesson", is_left(shown).then_some("left"));
     html! {
-        <Guide {class} title={title(shown).unwrap_or("Steps").to_owned()} next={Some(buttons(props))}>
+        <Guide fold={guide.fold.clone()} {class} title={title(shown).unwrap_or("Steps").to_owned()} next={Some(buttons(props))}>
             if is_left(shown) {
                 { words(shown) }
             } else {
@@ -135,6 +151,9 @@ pub(crate) fn LessonGuide(props: &LessonProps) -> Html {
                     <div aria-live="polite">{ words(shown) }</div>
                     { for Question::of(shown).map(|question| choices(&question, on)) }
                 </div>
+                if guide.offers_replay {
+                    { button("replay", CORRECT_REPLAY, Action::Disaster(Wish::Play { has_rule: true }), on) }
+                }
             }
         </Guide>
     }
@@ -144,7 +163,7 @@ fn title(shown: &Snapshot) -> Option<&str> {
     Some(&shown.notes.iter().rfind(|note| note.is_title)?.text)
 }
 
-fn is_left(shown: &Snapshot) -> bool {
+pub(crate) fn is_left(shown: &Snapshot) -> bool {
     shown.lesson.is_some_and(|place| place.is_left)
 }
 
@@ -243,7 +262,9 @@ fn buttons(props: &LessonProps) -> Html {
         _ => {
             let is_under_way = !waits && props.playing;
             let class = (!props.shown.asks()).then_some("primary");
-            html! { <button type="button" {class} disabled={is_under_way} onclick={go(|| Action::NextNote)}>{ "Go on" }</button> }
+            // A button that is really disabled would lose the keyboard's focus at each step.
+            let onclick = (!is_under_way).then(|| go(|| Action::NextNote));
+            html! { <button type="button" {class} aria-disabled={is_under_way.then_some("true")} {onclick}>{ "Go on" }</button> }
         }
     };
     html! {
