@@ -578,3 +578,41 @@ fn opening_presenting_and_printing_the_gallery_leaves_one_run_with_actions() {
     page.act(Action::Runs(Request::Open(runs.remove(0).id)));
     assert_eq!(page.script(), script);
 }
+
+#[test]
+fn each_demonstration_has_its_few_steps() {
+    let expected = [
+        ("An ephemeral znode expires", 3),
+        ("A session moves to another server", 3),
+        ("A watch fires once", 3),
+        ("The event comes before the new data", 2),
+        ("A client's requests keep their order", 2),
+        ("Sequential znodes", 2),
+        ("A version conflict", 3),
+        ("A stale read, and sync", 3),
+        ("Configuration", 3),
+        ("Group membership", 2),
+        ("A lock with the herd effect", 2),
+        ("A lock without the herd effect", 2),
+        ("Electing a leader", 4),
+        ("Consensus by sequential znodes", 3),
+        ("A barrier", 2),
+        ("A follower has a slow disk", 2),
+        ("A write invalidates the caches", 3),
+        ("A write waits for a cache", 3),
+        ("A lock-delay holds back the next client", 3),
+        ("The master fails while a lock is held", 2),
+        ("A watch receives three changes", 4),
+        ("A watcher misses a compaction", 3),
+        ("A lease runs out", 3),
+        ("Two clients want one lock", 2),
+    ];
+    let count = |example: &examples::Example| {
+        let mut page = Page::still();
+        page.act(Action::Example(example.name));
+        page.wish(Wish::Open);
+        (example.name, page.walk().len())
+    };
+    let found: Vec<_> = examples::EXAMPLES.iter().map(count).collect();
+    assert_eq!(found, expected);
+}
