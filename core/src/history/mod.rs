@@ -37,7 +37,7 @@ pub use player::{Advanced, Follower, MAX_COMMANDS, Player, RunError, Stop, Trace
 pub use player::{Archive, CheckError, Restorer, check_script};
 pub use player::{Chronicler, Companion, Cue, Direction, MAX_CUES, Position, Rehearsal};
 #[doc(hidden)]
-pub use player::{QuestionPoint, Quiz};
+pub use player::{QuestionPoint, Quiz, StepRole, Storyboard};
 pub use program::{Failure, Lesson, Note, Prediction, Verdict, Waiting};
 pub use recording::{BEHAVIOUR, Recording, Timed};
 pub use release::{RELEASE, Replay, first_release_of, release_of};

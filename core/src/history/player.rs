@@ -42,7 +42,7 @@ pub use archive::{Archive, Restorer};
 pub use check::{CheckError, check_script};
 pub use chronicler::Chronicler;
 pub use companion::Companion;
-pub use direction::{Cue, Direction, MAX_CUES, Position, Rehearsal};
+pub use direction::{Cue, Direction, MAX_CUES, Position, Rehearsal, StepRole, Storyboard};
 pub use lens::Lens;
 pub use paths::Follower;
 pub use quiz::{QuestionPoint, Quiz};

@@ -27,6 +27,7 @@
 #[doc(hidden)]
 pub mod amend;
 pub(crate) mod ast;
+mod deck;
 pub mod limits;
 pub mod link;
 mod names;
@@ -52,6 +53,8 @@ pub use ast::setting::Setting;
 pub use ast::setting_value::Value;
 pub use ast::value::{Offset, Percent, Span};
 pub use ast::{Choice, Header, Located, Script, Step};
+#[doc(hidden)]
+pub use deck::{Deck, Slide, SlideEdit};
 pub use names::Names;
 pub use parse::error::{Error, Errors, Found, Impossible, Problem, Unexpected};
 pub use parse::expected::nearest;

@@ -29,13 +29,27 @@ fn a_remote_turns_steps_whose_text_a_lecture_hall_can_read() {
     let page = presented();
     page.press("ArrowRight");
     page.press("PageDown");
-    page.wait_until("$('.state').textContent.includes('Two leaders')");
+    page.wait_until("$('.state').textContent.includes('becomes leader of term 2')");
     page.wait_until(&format!("{SMALLEST} >= 20"));
     page.click("[data-present=back]");
     page.wait_until("$('.place').textContent === '1 of 2'");
     // In the full screen, Esc reaches only the browser.
     page.eval("document.exitFullscreen()");
     page.see(".room-panels");
+}
+
+#[test]
+fn the_menu_gives_the_lecture_a_title_and_a_step_other_words() {
+    let page = presented();
+    page.click(".present-menu > summary");
+    page.eval("void ($$('.present-words input').forEach((field, place) => (field.value = ['Week 3', 'Look.', ''][place])))");
+    page.click("[data-present=reword]");
+    page.wait_until(
+        "$('.present-bar h1').textContent === 'Week 3' && $('.state p').textContent === 'Look.'",
+    );
+    page.click(".present-menu > summary");
+    page.click("[data-present=skip]");
+    page.reads(".present-bar .place", "1 of 1");
 }
 
 #[test]

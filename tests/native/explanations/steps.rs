@@ -195,6 +195,24 @@ fn the_crash_of_a_leader_ends_on_its_successor() {
 }
 
 #[test]
+fn aligned_timers_have_a_step_for_the_split_vote_and_for_the_next_winner() {
+    let cues = link_cues("servers 4; seed 2", "align timers");
+    assert_tells(
+        &cues,
+        &["term 1 ends without a leader", "S3 becomes leader"],
+    );
+}
+
+#[test]
+fn the_crash_of_a_clients_server_ends_on_the_session_that_continues() {
+    let cues = link_cues(
+        "servers 3; seed 5; until leader; client B open S2 timeout 1s; until client B connected",
+        "crash S2",
+    );
+    assert_tells(&cues[cues.len() - 1..], &["B continues its session"]);
+}
+
+#[test]
 fn a_direct_write_is_followed_to_its_commit() {
     let cues = link_cues(
         "seed 5; until leader committed 1 and caught up",

@@ -89,7 +89,7 @@ pub(super) fn page(screen: &Screen, model: &Model, lecture: &Lecture) -> Html {
                 </ContextProvider<Fixed<Ticker>>>
             </section>
             { picture(screen, model, lecture) }
-            { present::bar(lecture, model, screen.presenting.is_exporting(), other_view, on) }
+            { present::bar(lecture, model, state, screen.presenting.is_exporting(), other_view, on) }
             <div class="overlays">
                 { warning_bar(&model.warnings(), on) }
                 <RefusalNotice on={on.clone()} />

@@ -86,14 +86,13 @@ pub fn Share(props: &ShareProps) -> Html {
         ((*subject).clone(), laboratory.clone(), moving),
         |(subject, ..)| {
             let figure = figure.unwrap_or_default();
+            let deck = laboratory.as_ref().map(|own| own.shared.deck.clone());
+            let deck = deck.unwrap_or_default();
             match subject {
-                Subject::Run => Some(Formats::of_run(props, figure, run)),
-                Subject::Source => Some(Formats::of_script(
-                    &props.folder,
-                    run?.source(),
-                    figure,
-                    run,
-                )),
+                Subject::Run => Some(Formats::of_run(props, figure, run).with_deck(&deck)),
+                Subject::Source => Some(
+                    Formats::of_script(&props.folder, run?.source(), figure, run).with_deck(&deck),
+                ),
                 Subject::Question(script) => Some(Formats::of_script(
                     &props.folder,
                     script.as_ref()?,

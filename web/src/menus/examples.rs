@@ -32,8 +32,6 @@ pub(crate) struct Example {
     pub(crate) shows_clients: bool,
     /// How many times slower than real time it plays, if the automatic speed would make the reader wait too long.
     pub(crate) slowdown: Option<u16>,
-    /// What holds while the first act's outcome is held back. A lecture stops in the middle of that wait.
-    pub(crate) wait: Option<&'static str>,
     /// The commands that set the scene, which then lasts until the reader acts.
     scene: &'static [&'static str],
     acts: &'static [Act],

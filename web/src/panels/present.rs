@@ -1,10 +1,12 @@
 //! The controls of Present and of its slides.
 
+use quorumscope_core::view::Sentence;
+use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::changed_rules::is_older_zab;
 use crate::state::action::Action;
-use crate::state::lecture::{Format, Lecture, Wish};
+use crate::state::lecture::{Edit, Format, Lecture, Wish};
 use crate::state::model::Model;
 use crate::widgets::popover::Popover;
 
@@ -46,11 +48,72 @@ pub(crate) fn blank(on: &Callback<Action>) -> Html {
     html! { <button type="button" data-present="blank" aria-label="Show the picture again" {onclick}></button> }
 }
 
+#[derive(Properties, PartialEq)]
+struct WordsProps {
+    /// The lecture's title, the step's headline, and the line below that.
+    words: [String; 3],
+    on: Callback<Action>,
+}
+
+/// The fields for the title and for the words of the step that is shown. Only a field that was changed counts.
+#[function_component]
+fn Words(props: &WordsProps) -> Html {
+    let fields = [use_node_ref(), use_node_ref(), use_node_ref()];
+    let field = |place: usize, label: &str| {
+        html! { <label>{ label }<input ref={fields[place].clone()} maxlength="500" autocomplete="off" value={props.words[place].clone()} /></label> }
+    };
+    let labels = [
+        field(0, "Title"),
+        field(1, "Headline"),
+        field(2, "Below it"),
+    ];
+    let (shown, on) = (props.words.clone(), props.on.clone());
+    let onsubmit = move |event: SubmitEvent| {
+        event.prevent_default();
+        let value = |field: &NodeRef| field.cast::<HtmlInputElement>().map(|own| own.value());
+        let [Some(title), Some(text), Some(why)] = fields.each_ref().map(value) else {
+            return;
+        };
+        if title != shown[0] {
+            on.emit(Action::Present(Wish::Edit(Edit::Title(title))));
+        }
+        if text != shown[1] || why != shown[2] {
+            on.emit(Action::Present(Wish::Edit(Edit::Words(text, why))));
+        }
+    };
+    html! {
+        <form class="present-words" {onsubmit}>
+            { for labels }
+            <button data-present="reword">{ "Use these words" }</button>
+        </form>
+    }
+}
+
+/// The part of the menu that changes the lecture, while a step rests.
+fn edits(lecture: &Lecture, headline: &[Sentence], on: &Callback<Action>) -> Html {
+    let line = |place: usize| headline.get(place).map(ToString::to_string);
+    let words = [Some(lecture.title.clone()), line(0), line(1)].map(Option::unwrap_or_default);
+    let edit = |edit| Action::Present(Wish::Edit(edit));
+    let skipped = lecture.skipped_steps();
+    html! {
+        <>
+            <Words {words} on={on.clone()} />
+            if lecture.steps.len() > 1 {
+                { button("skip", "Skip this step", edit(Edit::Skip), on) }
+            }
+            if skipped > 0 {
+                { button("unskip", &format!("Show the skipped steps ({skipped})"), edit(Edit::ShowSkipped), on) }
+            }
+        </>
+    }
+}
+
 /// The bar below the picture. A slide names the action that has led to it, and has no controls.
 /// `other_view` says whether the view that is not shown is the clients', if the system has two.
 pub(crate) fn bar(
     lecture: &Lecture,
     model: &Model,
+    headline: &[Sentence],
     is_slide: bool,
     other_view: Option<bool>,
     on: &Callback<Action>,
@@ -102,6 +165,9 @@ pub(crate) fn bar(
                     </button>
                 }
                 <Popover class="present-menu" label="More">
+                    if lecture.resting_step(model).is_some() {
+                        { edits(lecture, headline, on) }
+                    }
                     { slides(on) }
                     { view }
                     { button("fill", "Full screen", Action::FullScreen, on) }

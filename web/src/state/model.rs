@@ -96,6 +96,8 @@ pub struct Model {
     causes: causes::Cache,
     performance: Option<Performance>,
     companions: companions::Companions,
+    /// The title and the changed steps of its lecture, once they differ from the script's.
+    pub(crate) edited_deck: Option<script::Deck>,
     /// How many lines have run since the start.
     pub(crate) acts: u32,
     /// Whether the run's first command was the reader's.
@@ -190,6 +192,7 @@ impl Model {
             rehearsal: None,
             causes: causes::Cache::new(),
             performance: None,
+            edited_deck: None,
             companions: companions::Companions::default(),
             acts: 0,
             is_begun_by_hand: false,
@@ -367,6 +370,12 @@ impl Model {
     /// The script that it began with.
     pub fn source(&self) -> &str {
         &self.source
+    }
+
+    /// The title of its lecture, and the steps that the lecture skips or rewords.
+    pub(crate) fn deck(&self) -> script::Deck {
+        let edited = self.edited_deck.clone();
+        edited.unwrap_or_else(|| script::Deck::read(self.player.source()))
     }
 
     /// Whether a rule of its cluster is switched off.

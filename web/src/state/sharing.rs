@@ -1,6 +1,7 @@
 //! What the laboratory gives the dialog Share.
 
 use quorumscope_core::history::Player;
+use quorumscope_core::script::Deck;
 use quorumscope_core::view::View;
 use quorumscope_core::view::inside::InsideView;
 
@@ -21,6 +22,8 @@ pub(crate) struct Sharing {
     /// The settings that give a figure the pictures that are on the screen.
     pub(crate) figure: Vec<(&'static str, String)>,
     pub(crate) run: Fixed<Player>,
+    /// What the lecture's link adds to the script.
+    pub(crate) deck: Deck,
     /// Whether the opened script holds further runs.
     pub(crate) has_companions: bool,
 }
@@ -36,6 +39,7 @@ impl Sharing {
             of: (model.number(), model.current_branch()),
             figure: figure_settings(desk, view, inside),
             run: Fixed::new(model.player().clone()),
+            deck: model.deck(),
             has_companions: !model.companions().is_empty(),
         }
     }

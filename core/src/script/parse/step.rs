@@ -10,7 +10,8 @@ use super::shell::{builtin, is_set_of_znode};
 use crate::script::ast::command::Command;
 use crate::script::ast::setting::Setting;
 use crate::script::ast::{Choice, Step};
-use crate::script::limits::{FORMAT_VERSION, MAX_CHOICES, MAX_SERVERS, MAX_TIME};
+use crate::script::deck::{Slide, SlideEdit};
+use crate::script::limits::{FORMAT_VERSION, MAX_CHOICES, MAX_SERVERS, MAX_STEPS, MAX_TIME};
 use crate::server::Protocol;
 use crate::sim::Given;
 use crate::time::{Duration, Time};
@@ -149,6 +150,9 @@ pub(in crate::script) fn step(c: &mut Cursor<'_>, earliest: Time) -> Parsed<Step
     if c.word("ask") {
         return ask(c);
     }
+    if slide(c)?.is_some() {
+        return Ok(Step::Wait(Duration::ZERO));
+    }
     if c.word("end") {
         return end(c, earliest);
     }
@@ -220,6 +224,25 @@ fn choice(c: &mut Cursor<'_>) -> Parsed<Choice> {
     c.need_word("if")?;
     let right = condition(c)?;
     Ok(Choice { text, right })
+}
+
+/// A line that skips or rewords a step of Present, if one begins here.
+pub(in crate::script) fn slide(c: &mut Cursor<'_>) -> Parsed<Option<(Slide, SlideEdit)>> {
+    if !c.word("slide") {
+        return Ok(None);
+    }
+    let time = c.time()?;
+    let number = if c.word("number") {
+        c.count("a step's number", 1, MAX_STEPS as u64)?
+    } else {
+        1
+    };
+    let edit = if c.word("skip") {
+        SlideEdit::Skip
+    } else {
+        SlideEdit::Words(c.text()?, c.try_text()?)
+    };
+    Ok(Some((Slide { time, number }, edit)))
 }
 
 fn end(c: &mut Cursor<'_>, earliest: Time) -> Parsed<Step> {

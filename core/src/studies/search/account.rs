@@ -5,6 +5,7 @@ use super::lines::{tell, values};
 use super::run::Run;
 use super::trial::{deadline, with_correct_rules, works};
 use crate::check::DamageKind;
+pub use crate::history::StepRole;
 use crate::history::{Attempt, Player};
 use crate::raft::Harm;
 use crate::script::{Script, Step};
@@ -33,17 +34,6 @@ pub struct AccountStep {
     pub text: String,
     pub reason: Option<String>,
     pub role: StepRole,
-}
-
-#[doc(hidden)]
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum StepRole {
-    Plain,
-    /// Correct Raft would have acted differently.
-    Deviation,
-    /// This step goes differently under the correct rule.
-    Corrected,
-    Harm,
 }
 
 impl Account {

@@ -14,9 +14,11 @@
 #[cfg(test)]
 mod cause_tests;
 mod episode;
+pub(crate) mod keys;
 pub(crate) mod line;
 pub(crate) mod record;
 pub(crate) mod rows;
+pub(crate) mod stretch;
 #[cfg(test)]
 mod tests;
 pub(crate) mod words;

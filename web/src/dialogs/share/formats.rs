@@ -1,11 +1,11 @@
 //! The texts that Share offers for copying.
 
 use quorumscope_core::history::{Player, figure};
-use quorumscope_core::script::{Script, Step, parse};
+use quorumscope_core::script::{Deck, Script, Step, parse};
 use quorumscope_core::time::Time;
 
 use super::ShareProps;
-use crate::input::settings::fragment;
+use crate::input::settings::{fragment, from_fragment};
 use crate::state::pane::pane_query;
 
 /// The height of a frame in pixels, and what a script's words add to it.
@@ -64,6 +64,18 @@ impl Formats {
             ),
             script,
         }
+    }
+
+    /// Writes the lecturer's title and changed steps into the script of the lecture's link.
+    pub(super) fn with_deck(mut self, deck: &Deck) -> Self {
+        if *deck != Deck::default()
+            && let Some(place) = self.lecture.rfind('#')
+            && let Some(Ok(shared)) = from_fragment(&self.lecture[place..])
+        {
+            let edited = fragment(&deck.write_into(&shared.script), None);
+            self.lecture.replace_range(place.., &edited);
+        }
+        self
     }
 
     /// A whole script, which its reader meets at its first words. It keeps its `end`, whose digest does not cover the texts.

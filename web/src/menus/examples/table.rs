@@ -11,7 +11,6 @@ const ZOOKEEPER: Example = Example {
     system: None,
     shows_clients: true,
     slowdown: None,
-    wait: None,
     scene: &[],
     acts: &[],
 };
@@ -28,7 +27,6 @@ pub(crate) const EXAMPLES: &[Example] = &[
     Example {
         name: "An ephemeral znode expires",
         about: "A client dies. Its session expires, its ephemeral znode is deleted, and a watcher is notified.",
-        wait: Some("znode /alive"),
         scene: &[
             "client A open leader timeout 300ms",
             "client B open timeout 2s",
@@ -45,7 +43,6 @@ pub(crate) const EXAMPLES: &[Example] = &[
     Example {
         name: "A session moves to another server",
         about: "A client's server crashes. The client reconnects to another one, and keeps its session and its ephemeral znode.",
-        wait: Some("not client A connected"),
         scene: &[
             "client A open S1 timeout 2s",
             "client A create /alive ephemeral",
@@ -402,7 +399,6 @@ pub(crate) const EXAMPLES: &[Example] = &[
     Example {
         name: "A write waits for a cache",
         about: "A client that is cut off cannot acknowledge an invalidation. The write waits until that client's lease ends.",
-        wait: Some("file /config = old"),
         slowdown: Some(10),
         scene: &["client A write /config old", "client B read /config"],
         acts: &[Act {
@@ -415,7 +411,6 @@ pub(crate) const EXAMPLES: &[Example] = &[
     Example {
         name: "A lock-delay holds back the next client",
         about: "The holder of a lock dies. The waiting client gets the lock only after the lock-delay.",
-        wait: Some("lock-delayed /primary"),
         slowdown: Some(5),
         scene: &[
             "client A acquire /primary --lock-delay 1s",
@@ -504,7 +499,6 @@ pub(crate) const EXAMPLES: &[Example] = &[
     Example {
         name: "A lease runs out",
         about: "A client dies and no longer renews its lease. All keys of the lease are deleted at once.",
-        wait: Some("lease 1"),
         slowdown: Some(5),
         scene: &[
             "client A lease grant 1 --id 1",

@@ -27,12 +27,8 @@ impl<P: Pictures> Controller<P> {
             .or(of_clients);
         let is_laboratory = FULL && self.desk.face == Face::Laboratory;
         (self.pace).adapt(model, &self.view, is_eventful, is_laboratory);
-        let has_moved = match (&mut self.beside, &mut self.presenting.lecture) {
-            (Some(beside), _) if FULL => beside.frame(model, now, || host.clock()),
-            (_, Some(lecture)) if FULL && model.playback.playing && lecture.is_playing(model) => {
-                lecture.frame(model, now);
-                true
-            }
+        let has_moved = match &mut self.beside {
+            Some(beside) if FULL => beside.frame(model, now, || host.clock()),
             _ => model.frame(now, || host.clock()),
         };
         let is_due = now - self.refreshed_at >= snapshot::INTERVAL_MS;

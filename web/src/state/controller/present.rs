@@ -73,7 +73,7 @@ impl<P: Pictures> Controller<P> {
         }
         lecture.stay_ahead(model);
         let last = lecture.steps.len().saturating_sub(1);
-        let rests = lecture.is_followed(model) && !lecture.is_playing(model);
+        let rests = lecture.resting_step(model).is_some();
         let go_on = |lecture: &mut Lecture, model: &mut Model| {
             lecture.go_on(model, !host.prefers_stills());
         };
@@ -90,6 +90,9 @@ impl<P: Pictures> Controller<P> {
             }
             Action::Present(Wish::LastStep) => {
                 self.turn(model, |lecture, model| lecture.show(model, last));
+            }
+            Action::Present(Wish::Edit(edit)) => {
+                self.turn(model, |lecture, model| lecture.edit(model, edit));
             }
             Action::Present(Wish::Start) => self.effects.push(Effect::Present(true)),
             Action::Present(Wish::Blank) => self.presenting.is_blank = true,
@@ -186,25 +189,17 @@ impl<P: Pictures> Controller<P> {
         model.is_played_ahead = lecture.is_some_and(|lecture| lecture.is_played_ahead(model));
     }
 
-    /// Lets a step's own words head the picture, with the first sentence large. Without any, the clients' picture has its lesson.
+    /// Lets a step's words head the picture. An example's first step has the title instead.
     pub(super) fn tell_step(&self, model: &Model, taken: &mut Snapshot) {
         let lecture = self.presenting.lecture.as_ref();
-        let is_client = |id| self.view.clients.iter().any(|client| client.id == id);
-        let headline = lecture.and_then(|lecture| lecture.headline(model, is_client));
-        if let Some((lines, is_harm)) = headline {
-            taken.state = (lines.iter().filter(|line| !line.is_empty()))
-                .map(|line| Sentence::of_system(Urgency::Calm, Part::of_text(line)))
-                .collect();
+        let scene = taken.clients_scene.as_deref();
+        let headline = lecture.and_then(|lecture| lecture.headline(model, scene));
+        if let Some((sentences, is_harm)) = headline.filter(|_| !self.following.is_picked) {
+            taken.state = sentences;
             taken.leads_with_harm = is_harm;
         } else if let Some(lecture) = lecture.filter(|_| model.is_in_set_up()) {
             let title = vec![Part::Text(lecture.title.clone())];
             (taken.state).insert(0, Sentence::of_system(Urgency::Calm, title));
-        } else if let Some(scene) = &taken.clients_scene
-            && lecture.is_some_and(|lecture| lecture.is_followed(model))
-            && !(taken.leads_with_harm || self.following.is_picked)
-        {
-            let lesson = scene.trail.lesson(&scene.view, self.view.protocol);
-            taken.state.splice(..0, lesson);
         }
     }
 
@@ -220,6 +215,11 @@ impl<P: Pictures> Controller<P> {
         self.presenting.range = None;
         self.presenting.is_blank = false;
         model.look_away();
+        if let Some(lecture) = &mut self.presenting.lecture
+            && lecture.is_playing(model)
+        {
+            lecture.show(model, lecture.place);
+        }
         let (earlier, following) = (
             self.presenting.lecture.clone(),
             std::mem::take(&mut self.following),

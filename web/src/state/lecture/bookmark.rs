@@ -1,5 +1,6 @@
 //! The place in a lecture, which the tab's history keeps across a reload.
 
+use quorumscope_core::script::Deck;
 use quorumscope_core::search::{AccountStep, StepRole};
 use quorumscope_core::time::Time;
 use serde::{Deserialize, Serialize};
@@ -20,6 +21,9 @@ pub(crate) struct Bookmark {
     is_followed: bool,
     /// The steps of a disaster. Its stored run has only the actions.
     account: Option<Vec<ToldStep>>,
+    /// The lines of the lecturer's changes. Storage keeps a script as it was before its lecture, so it may lack them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    deck: Option<String>,
 }
 
 /// A step of a disaster's account.
@@ -66,6 +70,7 @@ impl Lecture {
             time: step.map_or(0, |step| step.at.time().as_micros()),
             is_followed: self.is_followed(model),
             account: self.account.clone(),
+            deck: model.edited_deck.as_ref().map(Deck::to_string),
         }
     }
 
@@ -74,6 +79,9 @@ impl Lecture {
         let stored_branch = model.current_branch();
         let stored_position = model.player().position();
         model.switch(bookmark.branch);
+        if let Some(lines) = &bookmark.deck {
+            model.edited_deck = Some(Deck::read(lines));
+        }
         let begun = Time::from_micros(bookmark.begun);
         let mut lecture = Self::of_branch(model, begun, bookmark.account);
         // The steps differ if the script's file was edited. Then the time decides.

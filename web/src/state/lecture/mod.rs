@@ -3,27 +3,25 @@
 //! Preparing a lecture plays the run beyond its last step. So every step lies in the past, where a lecturer's action
 //! opens a branch and leaves the steps as they are.
 
-mod actions;
 mod bookmark;
+mod edits;
+mod examples;
+mod headline;
 mod sentences;
 mod words;
 
-use quorumscope_core::history::{Player, Position, Stop};
-use quorumscope_core::ids::ClientId;
+use std::rc::Rc;
+
+use quorumscope_core::history::{Cue, Player, Position, StepRole, Stop, Storyboard};
+use quorumscope_core::script::Slide;
 use quorumscope_core::time::{Duration, Time};
-use quorumscope_core::view::sentence;
 
 pub(crate) use self::bookmark::Bookmark;
 use self::bookmark::ToldStep;
+pub(crate) use self::edits::Edit;
 use super::model::Model;
-use crate::svg::maths;
 
 const INSTANT: Duration = Duration::from_micros(1);
-/// A step plays this many times slower than real time, unless it would then take longer than [`MAX_STEP_MS`].
-const SLOWDOWN: f64 = 80.0;
-const MAX_STEP_MS: f64 = 5_000.0;
-/// A longer pause between two frames counts as this long, so that a stall skips nothing.
-const MAX_FRAME_MS: f64 = 100.0;
 
 /// What the lecturer asks for.
 #[doc(hidden)]
@@ -40,6 +38,7 @@ pub enum Wish {
     Blank,
     FirstStep,
     LastStep,
+    Edit(Edit),
     /// Make slides of the steps from the first to the last number, or of all.
     Export(Format, Option<(usize, usize)>),
     /// The browser wants to see the slide with this number.
@@ -58,44 +57,13 @@ pub enum Format {
 }
 
 #[derive(Clone)]
-pub(crate) struct Step {
-    /// Where the step begins to play, and where it stops.
-    from: Position,
-    at: Position,
-    /// The actions that lead to it: `crash S3`.
-    pub(crate) action: Option<String>,
-    /// The author's or the search's words. Without any, the laboratory's headline tells the outcome.
-    text: Option<String>,
-    /// The search's reason, which stands below its words.
-    reason: Option<String>,
-    /// The answers to a question, each with its verdict once that is known.
-    pub(crate) choices: Vec<(String, Option<bool>)>,
-    is_harm: bool,
-}
-
-impl Step {
-    const fn new(from: Position, at: Position, action: Option<String>) -> Self {
-        Self {
-            from,
-            at,
-            action,
-            text: None,
-            reason: None,
-            choices: Vec::new(),
-            is_harm: false,
-        }
-    }
-
-    pub(crate) fn takes_time(&self) -> bool {
-        self.from.time() < self.at.time()
-    }
-}
-
-#[derive(Clone)]
 pub(crate) struct Lecture {
     pub(crate) title: String,
-    /// A live run has none.
-    pub(crate) steps: Vec<Step>,
+    /// The steps that are shown, and their names in the script. A live run has none.
+    pub(crate) steps: Vec<Cue>,
+    slides: Vec<Slide>,
+    /// The steps before the lecturer has skipped or reworded any.
+    found: Rc<[Cue]>,
     /// The place of the step that is shown or being played.
     pub(crate) place: usize,
     /// The number of the run, and the branch that has the steps.
@@ -105,10 +73,6 @@ pub(crate) struct Lecture {
     begun: Time,
     /// The account that has made the steps, if the run is a disaster.
     account: Option<Vec<ToldStep>>,
-    /// Where the lecture has left the run. If the run is elsewhere, the lecturer has taken over.
-    at: Option<Position>,
-    /// While the step plays: the time of its last frame, which is `f64::MAX` before the first.
-    flight: Option<f64>,
     /// A script before it was played through, so that its cards and questions wait again after the lecture.
     unplayed: Option<Player>,
     /// How many actions the reader had done at that time.
@@ -118,24 +82,16 @@ pub(crate) struct Lecture {
 impl Lecture {
     /// A lecture without steps, which leaves the run alone.
     pub(crate) fn of_instant(model: &Model) -> Self {
-        let (player, protocol) = (model.player(), model.player().header().protocol.title());
-        let title = player.notes().find(|note| note.is_title);
-        let title = match (title, model.example()) {
-            (Some(note), _) => note.text.clone(),
-            _ if model.has_changed_rule() => format!("{protocol} with a changed rule"),
-            (None, Some(example)) => example.name.to_owned(),
-            (None, None) => protocol.to_owned(),
-        };
         Self {
-            title,
+            title: title(model),
             steps: Vec::new(),
+            slides: Vec::new(),
+            found: Rc::default(),
             place: 0,
             run: model.number(),
             branch: model.current_branch(),
-            begun: player.end(),
+            begun: model.player().end(),
             account: None,
-            at: None,
-            flight: None,
             unplayed: None,
             acts: model.acts,
         }
@@ -164,25 +120,28 @@ impl Lecture {
         let unplayed = is_told.then(|| player.clone());
         words::play_script(player, |player| _ = player.go_on());
         let mut steps = match &account {
+            _ if is_told => words::steps(player),
             Some(account) => of_account(player, account),
-            None if is_told => words::steps(player),
             None => Vec::new(),
         };
         if steps.is_empty() {
             if let Some(example) = example {
-                model.act_for_reader(|player| actions::complete(player, example));
+                model.act_for_reader(|player| examples::complete(player, example));
             }
-            steps = actions::steps(model.player_mut(), example, begun);
+            steps = of_actions(model, begun);
         }
         let player = model.player_mut();
-        run_until(player, player.end() + INSTANT);
-        Self {
-            steps,
+        let last = steps.last().map_or(Time::ZERO, |step| step.at.time());
+        run_until(player, player.end().max(last) + INSTANT);
+        let mut lecture = Self {
+            found: steps.into(),
             begun,
             account,
             unplayed,
             ..Self::of_instant(model)
-        }
+        };
+        lecture.arrange(model);
+        lecture
     }
 
     /// Keeps the branch of the steps ahead of a run that has played past them, so that an action still opens a branch.
@@ -198,7 +157,9 @@ impl Lecture {
 
     /// Whether the run is where the steps have put it.
     pub(crate) fn is_followed(&self, model: &Model) -> bool {
-        self.at == Some(model.player().position()) && self.branch == model.current_branch()
+        let step = self.steps.get(self.place);
+        let rests = step.is_some_and(|step| step.at == model.player().position());
+        (rests || model.performance().is_some()) && self.branch == model.current_branch()
     }
 
     /// Whether the run is a script that was played through, and nothing more.
@@ -208,21 +169,27 @@ impl Lecture {
         self.acts == model.acts && unplayed.is_some_and(|old| old.branches().len() == branches)
     }
 
-    /// Where the actions of the shown step begin. The first step has only set the scene.
+    /// Where the shown step begins, which is where the previous one ends. The first step has only set the scene.
     pub(crate) fn step_start(&self, model: &Model) -> Option<Position> {
-        let step = self.steps.get(self.place)?;
-        (self.place > 0 && self.is_followed(model)).then_some(step.from)
+        let previous = self.steps.get(self.place.checked_sub(1)?)?;
+        self.is_followed(model).then_some(previous.at)
     }
 
-    /// The times at which the shown step begins and ends.
+    /// The times between which the shown step plays. The idle time before its action is left out.
     pub(crate) fn stretch(&self, model: &Model) -> Option<(Time, Time)> {
         let step = self.steps.get(self.place)?;
-        let from = self.step_start(model).unwrap_or(step.at);
+        let from = if self.place > 0 { step.from } else { step.at };
         (self.is_followed(model)).then(|| (from.time(), step.at.time()))
     }
 
     pub(crate) fn is_playing(&self, model: &Model) -> bool {
-        self.flight.is_some() && self.is_followed(model)
+        model.performance().is_some() && self.is_followed(model)
+    }
+
+    /// The step whose outcome is on the screen.
+    pub(crate) fn resting_step(&self, model: &Model) -> Option<&Cue> {
+        let rests = self.is_followed(model) && !self.is_playing(model);
+        self.steps.get(self.place).filter(|_| rests)
     }
 
     /// Stops on the outcome of a step.
@@ -233,25 +200,24 @@ impl Lecture {
         }
     }
 
-    fn go_to(&mut self, model: &mut Model, to: Position) {
-        model.pause();
+    fn go_to(&self, model: &mut Model, to: Position) {
+        model.end_performance();
         if self.branch != model.current_branch() {
             model.switch(self.branch);
         }
         model.player_mut().go_to(to);
-        (self.at, self.flight) = (Some(model.player().position()), None);
     }
 
     /// Plays the next step. A step that still plays, or that the lecturer has left, shows its outcome first.
     pub(crate) fn go_on(&mut self, model: &mut Model, is_animated: bool) {
-        if self.flight.is_some() || !self.is_followed(model) {
+        if self.resting_step(model).is_none() {
             return self.show(model, self.place);
         }
         match self.steps.get(self.place + 1) {
             Some(next) if is_animated && next.takes_time() => {
                 self.go_to(model, next.from);
-                (self.place, self.flight) = (self.place + 1, Some(f64::MAX));
-                model.play();
+                model.play_step(next.clone());
+                self.place += 1;
             }
             _ => self.show(model, self.place + 1),
         }
@@ -262,51 +228,11 @@ impl Lecture {
         self.show(model, self.place.saturating_sub(back));
     }
 
-    /// Plays a frame of the step at `now` on the window's clock.
-    pub(crate) fn frame(&mut self, model: &mut Model, now: f64) {
-        let last = self.flight.replace(now).unwrap_or(now);
-        let Step { from, at, .. } = self.steps[self.place];
-        let length = u32::try_from(at.time().since(from.time()).as_millis()).unwrap_or(u32::MAX);
-        let speed = (f64::from(length) / MAX_STEP_MS).max(1.0 / SLOWDOWN);
-        let passed = maths::clamp(now - last, 0.0, MAX_FRAME_MS);
-        let due = Duration::from_micros((1_000.0 * speed * passed) as u64);
-        let player = model.player_mut();
-        if player.now() + due >= at.time() {
-            return self.show(model, self.place);
-        }
-        player.advance(due);
-        self.at = Some(player.position());
-    }
-
-    /// The large and the small words that take the place of the headline, and whether they tell of harm. A step that plays
-    /// hides its outcome.
-    pub(crate) fn headline(
-        &self,
-        model: &Model,
-        is_client: impl Fn(ClientId) -> bool,
-    ) -> Option<([String; 2], bool)> {
-        let step = self.steps.get(self.place)?;
-        let told = |step: &Step| {
-            let text = step.text.as_deref()?;
-            let (large, small) = match &step.reason {
-                Some(reason) => (text, reason.as_str()),
-                None => sentences::split_first(text, &is_client),
-            };
-            Some(([large.to_owned(), small.to_owned()], step.is_harm))
-        };
-        match self.flight {
-            _ if !self.is_followed(model) => None,
-            None => told(step),
-            Some(_) => told(&self.steps[self.place - 1])
-                .or_else(|| Some(([sentence(step.action.as_ref()?), String::new()], false))),
-        }
-    }
-
     /// Leaves the run at the step that is shown.
     pub(crate) fn end(self, model: &mut Model) {
         let is_followed = self.is_followed(model);
         if is_followed {
-            model.pause();
+            model.end_performance();
         }
         // What the lecturer has done on the spot exists only in the run that was played through.
         let is_untouched = is_followed && self.is_played_ahead(model);
@@ -331,41 +257,45 @@ pub(crate) fn is_told(player: &Player) -> bool {
     player.lesson().is_some_and(|lesson| !lesson.is_left) && end.last_act().is_none()
 }
 
-fn of_account(player: &mut Player, account: &[ToldStep]) -> Vec<Step> {
-    let first = Time::from_micros(account.first().map_or(0, |step| step.time));
+fn title(model: &Model) -> String {
+    let protocol = model.player().header().protocol.title();
+    // The console's `title` is no line of the script.
+    let typed = (model.player().notes()).find(|note| note.is_title && model.edited_deck.is_none());
+    let own = model.deck().title.or(typed.map(|note| note.text.clone()));
+    own.unwrap_or_else(|| match model.example() {
+        _ if model.has_changed_rule() => format!("{protocol} with a changed rule"),
+        Some(example) => example.name.to_owned(),
+        None => protocol.to_owned(),
+    })
+}
+
+/// The steps of an example or of the reader's own run. If no command follows the set-up, they begin at `begun`.
+fn of_actions(model: &Model, begun: Time) -> Vec<Cue> {
+    let (player, example) = (model.player(), model.example());
+    let set_up = example.map_or(0, |example| example.set_up(player).0.len());
+    let mut storyboard = Storyboard::new(player, begun);
+    storyboard.set_scene(set_up, begun, example.is_none());
+    if player.commands().is_empty() {
+        storyboard.act(0, Some("let the servers run"));
+    }
+    storyboard.act_all(|place| example?.act_at(player, place));
+    storyboard.finish()
+}
+
+fn of_account(player: &Player, account: &[ToldStep]) -> Vec<Cue> {
+    let time = |told: Option<&ToldStep>| Time::from_micros(told.map_or(0, |told| told.time));
+    let first = time(account.first());
     let acted = player.commands().first().map_or(first, |timed| timed.at);
-    let start = position(player, just_before(first.min(acted)), 0);
-    let mut steps = vec![Step::new(start, start, None)];
+    let mut storyboard = Storyboard::new(player, time(account.last()));
+    storyboard.stop(first.min(acted) - INSTANT, 0);
     for told in account {
-        steps.push(Step {
-            text: Some(told.text.clone()),
-            reason: told.reason.clone(),
-            is_harm: told.is_harm,
-            ..step_to(player, Time::from_micros(told.time), usize::MAX)
-        });
+        let step = storyboard.stop(time(Some(told)), usize::MAX);
+        step.reword(&told.text, told.reason.as_deref());
+        if told.is_harm {
+            step.role = StepRole::Harm;
+        }
     }
-    steps
-}
-
-/// The step from where the player is to [`position`].
-fn step_to(player: &mut Player, time: Time, commands: usize) -> Step {
-    let (from, done) = (player.position(), player.commands_done());
-    let at = position(player, time, commands);
-    let given = player.commands().get(done..player.commands_done());
-    Step::new(from, at, actions::label(given.unwrap_or_default()))
-}
-
-/// Goes to `time`, but not beyond the first so many commands, because several may share an instant.
-fn position(player: &mut Player, time: Time, commands: usize) -> Position {
-    if player.now() != time || player.commands_done() < commands {
-        player.seek(time);
-    }
-    while player.commands_done() > commands && player.step_back() {}
-    player.position()
-}
-
-fn just_before(time: Time) -> Time {
-    Time::ZERO + time.since(Time::ZERO).saturating_sub(INSTANT)
+    storyboard.finish()
 }
 
 /// Lets the branch grow up to `end`, through any violations.

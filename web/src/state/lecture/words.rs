@@ -1,10 +1,12 @@
-//! The steps of a script that tells or asks something: one for each of its sentences, cards and questions.
+//! The steps of a script that tells or asks something: one for each of its sentences, cards and questions, and for
+//! the key rows and the last actions that those leave out.
 
-use quorumscope_core::history::{Player, Verdict};
+use quorumscope_core::history::{Cue, Player, Storyboard, Verdict};
 use quorumscope_core::script::{self, Choice, Step as Line};
 use quorumscope_core::time::{Duration, Time};
+use quorumscope_core::view::Scope;
 
-use super::{Step, position, run_until, step_to};
+use super::sentences::split_first;
 
 /// A script is played in slices, for at most ten simulated minutes.
 const SLICE: Duration = Duration::from_millis(20);
@@ -51,55 +53,75 @@ fn marked(choices: &[Choice], verdict: Option<&Verdict>) -> Vec<(String, Option<
         .collect()
 }
 
+/// A question whose answer is not shown yet.
+struct Asked<'a> {
+    question: &'a str,
+    choices: &'a [Choice],
+    verdict: Verdict,
+}
+
+impl Asked<'_> {
+    fn show_answer(&self, step: &mut Cue) {
+        step.choices = marked(self.choices, Some(&self.verdict));
+        step.action.get_or_insert_with(|| "show the answer".into());
+    }
+}
+
 /// The steps of a script that was played through.
-pub(super) fn steps(player: &mut Player) -> Vec<Step> {
-    let (Ok(script), end) = (script::parse(player.source()), player.end()) else {
+pub(super) fn steps(player: &Player) -> Vec<Cue> {
+    let Ok(script) = script::parse(player.source()) else {
         return Vec::new();
     };
-    let notes = player.notes().filter(|note| note.is_part);
-    let mut notes = notes.cloned().collect::<Vec<_>>().into_iter();
-    let mut verdicts = verdicts(player).into_iter();
-    let (mut steps, mut commands, mut asked) =
-        (Vec::new(), 0, None::<(&String, &[Choice], Verdict)>);
-    position(player, Time::ZERO, 0);
+    let clients = player.view(&Scope::of_log(1, 0)).clients;
+    let say = |step: &mut Cue, text: &str| {
+        let (first, rest) = split_first(text, |id| clients.iter().any(|client| client.id == id));
+        step.reword(first, Some(rest).filter(|rest| !rest.is_empty()));
+    };
+    let verdicts = verdicts(player);
+    let judged = verdicts.iter().flatten().map(|verdict| verdict.time);
+    let mut storyboard = Storyboard::new(player, judged.fold(player.end(), Time::max));
+    let mut verdicts = verdicts.into_iter();
+    let mut notes = player.notes().filter(|note| note.is_part);
+    let mut asked: Option<Asked<'_>> = None;
+    let mut commands = 0;
+    let mut has_spoken = false;
     for line in script.steps.iter().map(|line| &line.value) {
         commands += usize::from(matches!(line, Line::Command { .. }));
         let is_part = matches!(line, Line::Say(_) | Line::Pause(Some(_)) | Line::Ask { .. });
         let Some(note) = is_part.then(|| notes.next()).flatten() else {
             continue;
         };
-        let mut step = step_to(player, note.time, commands);
-        step.text = Some(note.text);
-        if let Some((question, choices, verdict)) = asked.take_if(|asked| asked.2.time <= note.time)
-        {
-            step.choices = marked(choices, Some(&verdict));
-            step.action.get_or_insert_with(|| "show the answer".into());
+        // The first words follow the set-up, and a key row would give away the answer to a question.
+        if has_spoken && asked.is_none() {
+            storyboard.lead_up_to(note.time, commands);
+        }
+        has_spoken = true;
+        let mut step = storyboard.stop(note.time, commands);
+        if let Some(earlier) = asked.take_if(|asked| asked.verdict.time <= note.time) {
+            earlier.show_answer(step);
             // The next question needs the room for its own answers.
             if matches!(line, Line::Ask { .. }) {
-                let next = Step::new(step.at, step.at, None);
-                let text = step.text.replace(question.clone());
-                steps.push(std::mem::replace(&mut step, Step { text, ..next }));
+                say(step, earlier.question);
+                step = storyboard.stop(note.time, commands);
             }
         }
+        say(step, &note.text);
         if let Line::Ask { question, choices } = line {
             step.choices = marked(choices, None);
-            asked = (verdicts.next().flatten()).map(|verdict| (question, &choices[..], verdict));
+            asked = verdicts.next().flatten().map(|verdict| Asked {
+                question,
+                choices,
+                verdict,
+            });
         }
-        steps.push(step);
     }
-    if let Some((question, choices, verdict)) = asked {
-        let here = player.position();
-        run_until(player, verdict.time);
-        player.go_to(here);
-        let step = step_to(player, verdict.time, usize::MAX);
-        steps.push(Step {
-            action: step.action.or(Some("show the answer".into())),
-            text: Some(question.clone()),
-            choices: marked(choices, Some(&verdict)),
-            ..step
-        });
-    } else if !steps.is_empty() && player.commands_done() < player.commands().len() {
-        steps.push(step_to(player, end, usize::MAX));
+    if let Some(asked) = asked {
+        let step = storyboard.stop(asked.verdict.time, usize::MAX);
+        say(step, asked.question);
+        asked.show_answer(step);
+    } else if has_spoken {
+        storyboard.act(0, None);
+        storyboard.act_all(|_| None);
     }
-    steps
+    storyboard.finish()
 }

@@ -61,6 +61,9 @@ pub(crate) struct Record {
     /// The word of the pane, if the reader or the scenario has chosen one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) pane: Option<String>,
+    /// The lines `title` and `slide` of its lecture, if the reader has changed them in Present.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) deck: Option<String>,
     pub(crate) run: Archive,
 }
 

@@ -148,6 +148,7 @@ impl Model {
                 .as_ref()
                 .and_then(|keeping| keeping.pane.clone())
                 .filter(|word| !word.is_empty()),
+            deck: self.edited_deck.as_ref().map(ToString::to_string),
             run: player.archive(),
         }
     }

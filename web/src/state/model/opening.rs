@@ -3,7 +3,7 @@
 //! Opening is a replay, which can take long. It proceeds in slices, and the run on the screen stays until it is done.
 
 use quorumscope_core::history::Restorer;
-use quorumscope_core::script::Protocol;
+use quorumscope_core::script::{Deck, Protocol};
 use quorumscope_core::time::Time;
 
 use super::{Model, Notice};
@@ -326,6 +326,7 @@ impl Model {
         self.replace(model);
         self.is_compared = watching.is_compared;
         self.is_begun_by_hand = watching.is_begun_by_hand;
+        self.edited_deck = record.deck.as_deref().map(Deck::read);
         self.other_branch = (watching.other_branch).filter(|other| (*other as usize) < branches);
         let file = record.head.scenario.as_deref();
         let scenario = SCENARIOS.iter().find(|known| Some(known.file) == file);

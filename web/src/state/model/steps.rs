@@ -1,4 +1,5 @@
-//! Plays the numbered steps of a figure: the run glides to each one and rests there while its sentence is read.
+//! Plays steps. The run glides to each one, and rests there: in a figure while its sentence is read, and in a lecture until
+//! the next key.
 
 use std::rc::Rc;
 
@@ -6,6 +7,7 @@ use quorumscope_core::history::{Cue, Direction, Position, Rehearsal};
 use quorumscope_core::time::{Duration, Time};
 
 use super::{Complaint, Model};
+use crate::svg::maths;
 
 /// How long a step takes, and all steps at most, in milliseconds on the screen.
 const STEP_MS: f64 = 2_200.0;
@@ -16,10 +18,13 @@ const GLIDE: f64 = 0.4;
 const APPROACH: Duration = Duration::from_millis(15);
 /// and begins after this share of the glide.
 const RUSH: f64 = 0.35;
+/// A lecture's step plays this many times slower than real time, but for at most so many milliseconds.
+const SLOWDOWN: f64 = 80.0;
+const MAX_GLIDE_MS: f64 = 5_000.0;
 /// A longer pause between two frames counts as this long, so that a stall skips no step.
 const MAX_FRAME_MS: f64 = 250.0;
 
-/// The steps that a figure plays, and how far it is.
+/// The steps that are played, and how far they are.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Performance {
     pub(crate) direction: Rc<Direction>,
@@ -34,11 +39,37 @@ pub(crate) struct Performance {
     /// How much of the current step has passed, from 0 to 1.
     progress: f64,
     last_frame: Option<f64>,
+    /// Whether it is a step of a lecture, which glides at an even speed and ends on arrival.
+    waits_for_key: bool,
 }
 
 impl Performance {
+    /// The step whose words are shown. The next words wait until the picture shows what they tell.
     pub(crate) fn cue(&self) -> &Cue {
-        &self.direction.cues[self.step]
+        let is_on_the_way = usize::from(!self.has_arrived());
+        &self.direction.cues[self.step.saturating_sub(is_on_the_way)]
+    }
+
+    fn goal(&self) -> Position {
+        self.direction.cues[self.step].at
+    }
+
+    /// The microseconds up to the last instant before the step, whose own instant may hold later moves, too.
+    #[expect(
+        clippy::cast_precision_loss,
+        reason = "a glide is far shorter than 2^52 microseconds"
+    )]
+    fn span(&self) -> f64 {
+        let span = self.goal().time().since(self.from);
+        span.as_micros().saturating_sub(1) as f64
+    }
+
+    /// How long the current step takes on the screen, with its rest.
+    fn step_ms(&self) -> f64 {
+        if self.waits_for_key {
+            return maths::clamp(SLOWDOWN * self.span() / 1_000.0, 1.0, MAX_GLIDE_MS) / GLIDE;
+        }
+        STEP_MS.min(TOTAL_MS / f64::from(self.direction.cues.len() as u32))
     }
 
     /// Whether the run stands at the current step.
@@ -50,22 +81,16 @@ impl Performance {
         self.step + 1 == self.direction.cues.len()
     }
 
-    /// The simulated time that the glide has reached. It stays before the step, whose instant may hold later moves, too.
-    #[expect(
-        clippy::cast_precision_loss,
-        reason = "a glide is far shorter than 2^52 microseconds"
-    )]
+    /// The simulated time that the glide has reached.
     fn glide(&self) -> Time {
-        let span = self
-            .cue()
-            .at
-            .time()
-            .since(self.from)
-            .as_micros()
-            .saturating_sub(1) as f64;
-        let (slow, share) = (span.min(APPROACH.as_micros() as f64), self.progress / GLIDE);
-        let passed =
-            (span - slow) * (share / RUSH).min(1.0) + slow * (share - RUSH).max(0.0) / (1.0 - RUSH);
+        let span = self.span();
+        let share = self.progress / GLIDE;
+        let slow = span.min(f64::from(APPROACH.as_micros() as u32));
+        let passed = if self.waits_for_key {
+            span * share
+        } else {
+            (span - slow) * (share / RUSH).min(1.0) + slow * (share - RUSH).max(0.0) / (1.0 - RUSH)
+        };
         self.from + Duration::from_micros(passed as u64)
     }
 }
@@ -97,7 +122,7 @@ impl Model {
         if let Some(rehearsal) = self.rehearsal.take() {
             let direction = rehearsal.explain(&self.player, evidence, reason);
             self.player.go_to(direction.start);
-            self.perform(direction);
+            self.perform(direction, false);
         }
     }
 
@@ -128,11 +153,23 @@ impl Model {
                 subject,
             );
         }
-        self.perform(direction);
+        self.perform(direction, false);
         Ok(done)
     }
 
-    fn perform(&mut self, direction: Direction) {
+    /// Plays a step of a lecture from where the run is.
+    pub(crate) fn play_step(&mut self, step: Cue) {
+        self.play();
+        self.perform(Direction::to(step), true);
+    }
+
+    /// Pauses, and forgets the steps that were being played.
+    pub(crate) fn end_performance(&mut self) {
+        self.pause();
+        self.performance = None;
+    }
+
+    fn perform(&mut self, direction: Direction, waits_for_key: bool) {
         self.performance = Some(Performance {
             direction: Rc::new(direction),
             step: 0,
@@ -141,19 +178,21 @@ impl Model {
             from: self.player.now(),
             progress: 0.0,
             last_frame: None,
+            waits_for_key,
         });
         self.playback.playing = true;
     }
 
     /// Stops at a step. Returns whether the figure shows steps.
     pub(crate) fn go_to_step(&mut self, step: usize) -> bool {
-        let Some(mut performance) = self.performance().cloned() else {
+        let of_figure = self.performance().filter(|own| !own.waits_for_key);
+        let Some(mut performance) = of_figure.cloned() else {
             return false;
         };
         self.pause();
         performance.step = step.min(performance.direction.cues.len() - 1);
         performance.is_done |= performance.is_last();
-        self.player.go_to(performance.cue().at);
+        self.player.go_to(performance.goal());
         (performance.at, performance.progress) = (self.player.position(), GLIDE);
         self.performance = Some(performance);
         true
@@ -176,17 +215,20 @@ impl Model {
         let Some(mut performance) = self.performance().cloned() else {
             return false;
         };
-        let count = f64::from(performance.direction.cues.len() as u32);
         let passed = performance
             .last_frame
             .replace(now)
             .map_or(0.0, |last| now - last);
-        performance.progress += passed.min(MAX_FRAME_MS) / STEP_MS.min(TOTAL_MS / count);
+        performance.progress += passed.min(MAX_FRAME_MS) / performance.step_ms();
         if performance.has_arrived() {
-            self.player.go_to(performance.cue().at);
+            self.player.go_to(performance.goal());
         } else if performance.glide() > self.player.now() {
             self.player
                 .advance(performance.glide().since(self.player.now()));
+        }
+        if performance.has_arrived() && performance.waits_for_key {
+            self.end_performance();
+            return true;
         }
         if performance.progress >= 1.0 && performance.is_last() {
             performance.is_done = true;
@@ -257,6 +299,18 @@ mod tests {
         model.run("restart all").unwrap();
         assert!(model.performance().is_none());
         assert_eq!(model.player().branches().len(), 1);
+    }
+
+    #[test]
+    fn the_words_of_a_step_wait_until_the_picture_shows_it() {
+        let mut model = figure();
+        model.direct_link("crash leader", "", "").unwrap();
+        let mut now = 0.0;
+        while model.playback.playing {
+            model.frame(now, || 0.0);
+            now += 16.0;
+            assert!(model.performance().unwrap().cue().at <= model.player().position());
+        }
     }
 
     #[test]

@@ -9,13 +9,20 @@
 //! A link in a chapter's text can also run a command and show steps. There, a copy of the run looks ahead to choose the
 //! steps, and the run itself follows later. The run is never rewound, so the reader's next act does not open a new
 //! branch.
+//!
+//! A lecture covers a whole run, and `Storyboard` finds its steps. Both stop at the key rows of the story, and
+//! `horizon` tells both when the consequences of an action end.
 
 mod background;
 mod choice;
+mod cue;
 mod horizon;
+mod labels;
 mod outcome;
 mod reach;
 mod rows;
+mod stops;
+mod storyboard;
 mod subjects;
 #[cfg(test)]
 mod tests;
@@ -23,7 +30,9 @@ mod writes;
 
 use self::background::Background;
 use self::choice::Choice;
+pub use self::cue::{Cue, StepRole};
 use self::rows::{Row, Rows, caller};
+pub use self::storyboard::Storyboard;
 use self::subjects::Subjects;
 use super::replay::{self, Replay};
 use super::{Player, RunError};
@@ -31,13 +40,14 @@ use crate::explain::{Explain, Weight};
 use crate::gist::FactKind;
 use crate::ids::{Endpoint, EventId};
 use crate::script::{Command, Condition, Fact, Step, parse_line_with};
-use crate::sentence::{About, Part, Sentence, Urgency};
+use crate::sentence::{About, Part};
 use crate::sim::Record;
 use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::time::{Duration, Time};
 use crate::view::causes::Trace;
 use crate::view::leader_of;
+use crate::view::story::keys::{Key, KeyRow};
 
 /// A step tells the outcome only if it lies at most so long before the verdict: about one round trip.
 const LAST_MOMENT: Duration = Duration::from_millis(40);
@@ -45,10 +55,6 @@ const LAST_MOMENT: Duration = Duration::from_millis(40);
 const BEHIND: u64 = 4_096;
 /// The most steps of a figure.
 pub const MAX_CUES: usize = 6;
-/// How far the consequences of a link are followed,
-const HORIZON: Duration = Duration::from_secs(3);
-/// and through how many moves, which bounds the work under a load.
-const MAX_MOVES: u64 = 5_000;
 /// How long the run goes on after the last consequence, so that the picture shows its effect.
 const AFTERMATH: Duration = Duration::from_millis(30);
 /// The most cards of a script that one line passes over.
@@ -68,87 +74,6 @@ impl Position {
     }
 }
 
-/// One numbered step.
-#[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
-pub struct Cue {
-    /// Where the figure stops for it.
-    pub at: Position,
-    /// What happens, as a sentence.
-    pub text: String,
-    /// Why it happens, as a sentence.
-    pub why: Option<String>,
-    /// What the picture marks. The last step also marks the evidence.
-    pub about: About,
-    pub(super) label: Option<String>,
-    pub(super) is_written: bool,
-    pub(super) sentences: Vec<Vec<Part>>,
-}
-
-impl Cue {
-    /// `sentences` are what happens and, if there are two, why.
-    pub(super) fn new(at: Position, sentences: Vec<Vec<Part>>, about: About) -> Self {
-        let mut texts = sentences
-            .iter()
-            .map(|parts| parts.iter().map(ToString::to_string).collect::<String>());
-        Self {
-            at,
-            text: texts.next().unwrap_or_default(),
-            why: texts.next(),
-            about,
-            label: None,
-            is_written: false,
-            sentences,
-        }
-    }
-
-    /// A few words for the step's button: `S2 refuses`.
-    pub fn label(&self) -> Option<&str> {
-        self.label.as_deref()
-    }
-
-    /// The label, if its author may have meant it as the beginning of the sentence.
-    #[doc(hidden)]
-    pub fn doubtful_label(&self) -> Option<&str> {
-        self.label()
-            .filter(|label| self.is_written && goes_on_after(label, &self.text))
-    }
-
-    /// The step of an author's `say`, whose text may begin with a label in brackets.
-    fn written(at: Position, said: &str) -> Self {
-        let labelled = said
-            .strip_prefix('[')
-            .and_then(|rest| rest.split_once("] "));
-        // In "[1, 1, 1] are the terms", the brackets hold no word, and the rest is no sentence.
-        let has_word = |label: &str| {
-            label
-                .split(|letter: char| !letter.is_alphabetic())
-                .any(|run| run.chars().count() > 1)
-        };
-        let labelled =
-            labelled.filter(|(label, text)| has_word(label) || !goes_on_after(label, text));
-        let text = labelled.map_or(said, |(_, text)| text);
-        Self {
-            label: labelled.map(|(label, _)| label.to_owned()),
-            is_written: true,
-            ..Self::new(at, vec![Part::of_text(text)], Part::named_in(text))
-        }
-    }
-
-    /// The sentence and its reason, with the names of servers and clients set apart.
-    pub fn sentences(&self) -> Vec<Sentence> {
-        let sentence = |parts: &Vec<Part>| Sentence::of_system(Urgency::Calm, parts.clone());
-        self.sentences.iter().map(sentence).collect()
-    }
-}
-
-/// Whether a text reads like the rest of a sentence: it begins with a small word that the label does not repeat, as it would `etcd`.
-fn goes_on_after(label: &str, text: &str) -> bool {
-    let first = text.split(' ').next().unwrap_or_default();
-    first.starts_with(|letter: char| letter.is_lowercase() || "=<>→(".contains(letter))
-        && !label.split(' ').any(|word| word == first)
-}
-
 /// The steps from one place in a run to another.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
@@ -159,6 +84,18 @@ pub struct Direction {
     pub cues: Vec<Cue>,
     /// Whether anything happens but the commands. If not, the last step only describes the state.
     pub is_eventful: bool,
+}
+
+impl Direction {
+    /// One step by itself, as a lecture plays it.
+    #[doc(hidden)]
+    pub fn to(cue: Cue) -> Self {
+        Self {
+            start: cue.from,
+            cues: vec![cue],
+            is_eventful: true,
+        }
+    }
 }
 
 /// A stretch of a run whose steps are not chosen yet.
@@ -297,36 +234,37 @@ impl Rehearsal {
         replay.reach(player, last);
         let trace = &replay.trace;
         let start = trace.moment_of(self.event).map_or(0, |before| before + 1);
-        let changes = beginning.clone().last_changes(subjects, player.position());
-        let mut outcomes = Vec::from_iter(self.add_requests(player, trace, start, subjects));
-        outcomes.extend(
-            changes
-                .into_iter()
-                .filter_map(|event| trace.moment_of(event?)),
-        );
-        // If a znode comes or goes while nobody does anything, an election explains that.
-        subjects.is_protocol |= self.acts.is_empty()
-            && subjects.endpoints.is_empty()
-            && trace.moments[start..]
-                .iter()
-                .any(|moment| moment.has(FactKind::Victory));
-        // The question has waited for its last moment. If a client has news then, that news ends the steps.
-        outcomes.extend(
-            trace.len().checked_sub(1).filter(|last| {
-                trace.moments[*last].client().is_some() && !subjects.is_about_events()
-            }),
-        );
+        let mut outcomes = self.outcomes(player, beginning, trace, start, subjects);
+        let keys = player.as_run().key_rows(self.event);
+        let split_vote = split_vote(player, &keys).filter(|_| subjects.is_protocol);
+        // The winner after a split vote is news, even if the same server would have won without the act.
+        let usual = if split_vote.is_some() {
+            &[]
+        } else {
+            &self.usual[..]
+        };
         let mut earlier = Rows {
             player,
             trace,
             start,
         }
-        .all(&self.acts, &self.usual, subjects);
-        let rows = earlier.split_off(earlier.partition_point(|row| row.moment() < start));
+        .all(&self.acts, usual, subjects);
+        let mut rows = earlier.split_off(earlier.partition_point(|row| row.moment() < start));
         // A link has no condition, so unless it gets an answer, its effects on clients are its outcomes.
         let goes_by_effects = subjects.claims.is_empty() && outcomes.is_empty();
         if goes_by_effects {
             outcomes = rows::effects_on_clients(&rows, player.is_at_rest());
+        }
+        let has_effects = goes_by_effects && !outcomes.is_empty();
+        if goes_by_effects && !has_effects && keys.iter().all(|row| row.key == Key::Danger) {
+            outcomes = rows::reconnections(&rows);
+            subjects.is_protocol &= outcomes.is_empty();
+        }
+        if goes_by_effects && split_vote.is_some() {
+            // The split vote stands for all refusals, and the next victory is its end.
+            rows.retain(|row| !(row.gist.is_protocol && row.gist.kind == FactKind::Refusal));
+            let victory = rows.iter().find(|row| row.gist.kind == FactKind::Victory);
+            outcomes.extend(victory.map(Row::moment));
         }
         let standing: Vec<_> = subjects
             .claims
@@ -349,10 +287,10 @@ impl Rehearsal {
         };
         let last = chosen.iter().max().map(|last| &rows[*last]);
         let needs_state = !last.is_some_and(is_recent)
-            || goes_by_effects && !outcomes.is_empty() && !player.is_at_rest()
+            || has_effects && !player.is_at_rest()
             || last.is_some_and(|last| subjects.misses_znode(last))
             || player.has_untold_outcome(subjects, &standing);
-        let room = MAX_CUES - usize::from(needs_state);
+        let room = MAX_CUES - usize::from(needs_state) - usize::from(split_vote.is_some());
         chosen.truncate(room);
         let steps: Vec<_> = chosen.iter().map(|place| &rows[*place]).collect();
         let mut background = Background {
@@ -385,9 +323,46 @@ impl Rehearsal {
             }
         };
         let rows = chosen.iter().map(|place| (&rows[*place], ""));
-        let state =
-            needs_state.then(|| player.state_cue(subjects, &standing, &trace.moments[start..]));
-        background.chain(rows).map(cue).chain(state).collect()
+        let mut cues: Vec<_> = background.chain(rows).map(cue).collect();
+        if let Some(split_vote) = split_vote {
+            let place = cues.partition_point(|cue| cue.at <= split_vote.at);
+            cues.insert(place, split_vote);
+        }
+        if needs_state {
+            cues.push(player.state_cue(subjects, &standing, &trace.moments[start..]));
+        }
+        cues
+    }
+
+    /// The moments at which a part of the answer came true, or a request of the question was answered.
+    fn outcomes(
+        &self,
+        player: &Player,
+        beginning: &Player,
+        trace: &Trace,
+        start: usize,
+        subjects: &mut Subjects,
+    ) -> Vec<usize> {
+        let changes = beginning.clone().last_changes(subjects, player.position());
+        let mut outcomes = Vec::from_iter(self.add_requests(player, trace, start, subjects));
+        outcomes.extend(
+            changes
+                .into_iter()
+                .filter_map(|event| trace.moment_of(event?)),
+        );
+        // If a znode comes or goes while nobody does anything, an election explains that.
+        subjects.is_protocol |= self.acts.is_empty()
+            && subjects.endpoints.is_empty()
+            && trace.moments[start..]
+                .iter()
+                .any(|moment| moment.has(FactKind::Victory));
+        // The question has waited for its last moment. If a client has news then, that news ends the steps.
+        outcomes.extend(
+            trace.len().checked_sub(1).filter(|last| {
+                trace.moments[*last].client().is_some() && !subjects.is_about_events()
+            }),
+        );
+        outcomes
     }
 
     /// Adds the clients and keys of the question's own requests to its subjects, and returns the moment of the last answer.
@@ -454,7 +429,7 @@ impl Rehearsal {
     ) -> Direction {
         let ahead = |rehearsal: &Self, player: &Player| {
             let mut player = player.clone();
-            let (until, last) = (player.now() + HORIZON, player.cursor().moves + MAX_MOVES);
+            let (until, last) = player.horizon(player.now(), player.cursor().moves);
             while player.cursor().moves < last
                 && player.violations() == acted.violations()
                 && player.move_on(until)
@@ -488,6 +463,20 @@ impl Rehearsal {
         });
         records
     }
+}
+
+/// The step of the first election that ends without a leader. No fact tells that, so it is not among the rows.
+fn split_vote(player: &Player, keys: &[KeyRow]) -> Option<Cue> {
+    let row = keys.iter().find(|row| row.key == Key::NoLeader)?;
+    let (text, why) = row.words.as_ref()?;
+    let sentences = std::iter::once(text).chain(why);
+    let sentences = sentences.map(|clause| Part::of_clause(clause)).collect();
+    let mut then = player.clone();
+    then.seek(row.time);
+    Some(Cue {
+        label: Some("No leader".into()),
+        ..Cue::new(then.position(), sentences, About::default())
+    })
 }
 
 fn is_among(records: &[Record], record: &Record) -> bool {
@@ -530,9 +519,13 @@ impl Player {
             self.seek_move(to.moves);
         }
         while self.cursor().moves < to.moves && self.move_on(to.time) {}
-        if self.now() > to.time {
+        if self.now() > to.time && to.moves == 0 {
+            // A branch without any move has no move to replay.
+            self.revision += 1;
+            self.enter(self.keyframe(0).clone());
+        } else if self.now() > to.time {
             // The end of the branch lies after its last move, so that move is replayed.
-            self.seek_move(to.moves.saturating_sub(1));
+            self.seek_move(to.moves - 1);
             while self.cursor().moves < to.moves && self.step() {}
         }
         // A command at this very instant comes after the position, so only time may pass.
@@ -578,37 +571,5 @@ impl Player {
             }
         }
         known.into_iter().map(|(_, change)| change).collect()
-    }
-}
-
-#[cfg(test)]
-mod label_tests {
-    use super::*;
-
-    #[test]
-    fn brackets_that_begin_a_sentence_are_no_label() {
-        let at = Position {
-            moves: 0,
-            time: Time::ZERO,
-        };
-        for (said, label, is_doubtful) in [
-            ("[1, 1, 1] are the terms.", None, false),
-            ("[S3] crashes.", None, false),
-            ("[1] S3 crashes.", Some("1"), false),
-            (
-                "[etcd refuses] etcd refuses A.",
-                Some("etcd refuses"),
-                false,
-            ),
-            ("[red, blue] are the values.", Some("red, blue"), true),
-        ] {
-            let cue = Cue::written(at, said);
-            assert_eq!(
-                (cue.label(), cue.doubtful_label().is_some()),
-                (label, is_doubtful),
-                "{said}"
-            );
-            assert_eq!(cue.text == said, label.is_none());
-        }
     }
 }

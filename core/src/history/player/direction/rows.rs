@@ -72,6 +72,18 @@ pub(super) fn effects_on_clients(rows: &[Row<'_>], is_at_rest: bool) -> Vec<usiz
         .collect()
 }
 
+/// The moments at which a client first loses its server, and at which a client last connects.
+pub(super) fn reconnections(rows: &[Row<'_>]) -> Vec<usize> {
+    let fact = |row: &Row<'_>, is_meant: fn(&ClientFact) -> bool| matches!(&row.step, Step::Facts(group) if matches!(&group.first().fact, Fact::Client(own) if is_meant(own)));
+    let is_loss = |own: &ClientFact| matches!(own, ClientFact::Disconnected { .. });
+    let is_return = |own: &ClientFact| matches!(own, ClientFact::Connected { .. });
+    let Some(loss) = rows.iter().position(|row| fact(row, is_loss)) else {
+        return Vec::new();
+    };
+    let back = rows[loss..].iter().rfind(|row| fact(row, is_return));
+    back.map_or_else(Vec::new, |back| vec![rows[loss].moment(), back.moment()])
+}
+
 pub(super) struct Rows<'a> {
     pub(super) player: &'a Player,
     pub(super) trace: &'a Trace,

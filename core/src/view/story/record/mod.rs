@@ -30,7 +30,7 @@ pub(crate) use writes::{Confirmation, Fate, Loss, Writes};
 
 /// A search for the beginning of an incident reads so many earlier records or entries.
 pub(super) const MAX_SEARCHED: usize = 2_000;
-/// Only episodes read the outcomes of writes, elections and logs, so the small module leaves them out.
+/// Only episodes read the outcomes of writes and logs, so the small module leaves them out.
 const HAS_EPISODES: bool = cfg!(any(feature = "zab", not(feature = "_figure")));
 
 /// Where a command lies in its run, and who gave it.
@@ -118,11 +118,10 @@ impl Outcomes {
             self.note_requests(scene, record);
             self.note_circumstance(scene, record);
             self.note_rejection(scene, record);
-            if HAS_EPISODES
-                && let Some(Endpoint::Server(server)) = record.who
-                && let Some(detail) = self
-                    .election_outcome(scene, record, server)
-                    .or_else(|| self.log_outcome(scene, record, server, &dropped))
+            if let Some(Endpoint::Server(server)) = record.who
+                && let Some(detail) = self.election_outcome(scene, record, server).or_else(|| {
+                    HAS_EPISODES.then(|| self.log_outcome(scene, record, server, &dropped))?
+                })
             {
                 self.note_incident(record, detail);
             }

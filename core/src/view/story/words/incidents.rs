@@ -26,7 +26,7 @@ pub(super) fn conflict(leader: ServerId) -> String {
 }
 
 impl Wording<'_> {
-    pub(super) fn incident(self, incident: &Incident) -> Clauses {
+    pub(crate) fn incident(self, incident: &Incident) -> Clauses {
         let (record, who) = (&incident.record, listed(incident.record.who.as_slice()));
         let because = |text, why: &str| (text, Some(why.to_owned()));
         match &incident.detail {

@@ -30,7 +30,7 @@ fn object(call: &Call) -> String {
 }
 
 /// What a client is asked to do: `join the group /workers`.
-pub(super) fn wish(call: &Call) -> String {
+pub(crate) fn wish(call: &Call) -> String {
     let (object, data) = (object(call), quoted(call.data.as_ref()));
     let verb = match call.kind {
         Kind::Election => "take part in",

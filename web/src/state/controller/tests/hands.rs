@@ -126,6 +126,10 @@ impl Page {
                 ("view", view) => Action::ShowClients(view == "clients"),
                 ("present", "enter") => Action::Present(lecture::Wish::Enter),
                 ("present", "exit") => Action::Present(lecture::Wish::Leave),
+                ("present", "skip") => Action::Present(lecture::Wish::Edit(lecture::Edit::Skip)),
+                ("present", "unskip") => {
+                    Action::Present(lecture::Wish::Edit(lecture::Edit::ShowSkipped))
+                }
                 ("present", "next") => Action::NextNote,
                 ("present", "print") => Action::Present(lecture::Wish::Export(Format::Print, None)),
                 ("branch", id) => Action::Switch(id.parse().ok()?),

@@ -21,6 +21,7 @@ mod hands;
 mod inside;
 mod keys;
 mod leases;
+mod lecture_steps;
 mod lesson;
 mod log;
 mod long_story;

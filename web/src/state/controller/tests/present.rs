@@ -13,17 +13,17 @@ use crate::state::lecture::{Bookmark, Format, Wish};
 use crate::state::model::Model;
 use crate::state::scenarios::SCENARIOS;
 
-const HEADLINE: &str = ".presenting .state p";
-const NEXT: &str = "[data-present=next]";
+pub(super) const HEADLINE: &str = ".presenting .state p";
+pub(super) const NEXT: &str = "[data-present=next]";
 const QUIZ: &str = "servers 3\nuntil leader\nask \"Will there be a leader?\" choice \"No\" if no leader choice \"Yes\" if leader\ncrash leader\nwait 1s";
 
 impl Page {
-    fn wish(&mut self, wish: Wish) {
+    pub(super) fn wish(&mut self, wish: Wish) {
         self.act(Action::Present(wish));
     }
 
     /// Goes to the outcome of the next step without watching it.
-    fn skip(&mut self) {
+    pub(super) fn skip(&mut self) {
         self.press("PageDown");
         if self.is_playing() {
             self.press("PageDown");
@@ -31,7 +31,7 @@ impl Page {
     }
 
     /// The headline of each step from here on, with what the bar says there.
-    fn walk(&mut self) -> Vec<(String, String)> {
+    pub(super) fn walk(&mut self) -> Vec<(String, String)> {
         let mut steps = vec![(self.text(HEADLINE), self.text(NEXT))];
         while !self.has("[data-present=next][aria-disabled]") {
             self.skip();
@@ -41,7 +41,7 @@ impl Page {
     }
 
     /// Opens `address` anew in the same tab, as `static/element/runs.js` does after a reload.
-    fn reload(&mut self, address: &str) -> Self {
+    pub(super) fn reload(&mut self, address: &str) -> Self {
         self.call(Model::store);
         let stamp = self.effects.iter().rev().find_map(|effect| match effect {
             Effect::Stamp {
@@ -71,7 +71,7 @@ impl Page {
 }
 
 /// The tour's partition. It ends at the last click, before anything has come of that.
-fn partition() -> Page {
+pub(super) fn partition() -> Page {
     let mut page = Page::at("?paused");
     let lines = "wait 400ms; partition leader-in-minority; wait 600ms; request S1; wait 200ms; request S5; wait 200ms; heal all";
     for line in lines.split("; ") {
@@ -91,9 +91,9 @@ fn a_run_and_its_link_have_a_step_for_each_action_that_ends_on_its_outcome() {
     let expected = [
         ("S1 becomes leader", "Next: split S1, S2 from S3, S4, S5"),
         ("S5 becomes leader", "Next: send a request to S1"),
-        ("x = 1 is lost", "Next: send a request to S5"),
+        ("x = 1 is not committed", "Next: send a request to S5"),
         ("x = 2 is committed", "Next: heal the network"),
-        ("deleted the last copy", "This is the last step"),
+        ("S1 steps down", "This is the last step"),
     ];
     assert_eq!(steps.len(), expected.len());
     for ((headline, next), (words, action)) in steps.iter().zip(expected) {
@@ -174,7 +174,7 @@ fn a_scenario_shows_its_cards_and_waits_at_the_same_card_afterwards() {
     page.wish(Wish::Open);
     page.skip();
     page.reads(HEADLINE, "S2 and S3 are a majority");
-    assert_eq!(page.text(NEXT), "Next: let B get /price");
+    assert_eq!(page.text(NEXT), "Next: let B read /price");
     assert!(!page.holds("client B read /price = 10"));
     page.press("Escape");
     page.reads(".lesson .card", "S2 and S3 are a majority");
@@ -283,7 +283,7 @@ fn a_write_that_waits_ends_on_its_answer_and_not_on_what_follows_much_later() {
     assert!(page.holds("file /config = old"));
     page.reads(NEXT, "Next: let time pass");
     page.skip();
-    page.reads(HEADLINE, "A has written");
+    page.reads(".presenting .state", "A has written");
 }
 
 #[test]
@@ -302,7 +302,7 @@ fn the_last_step_of_an_example_is_headed_by_its_lesson() {
         ("The event comes before the new data", 2, "the event before"),
         (
             "A lock-delay holds back the next client",
-            3,
+            4,
             "lock-delay of 1",
         ),
     ] {
@@ -322,12 +322,7 @@ fn the_last_step_of_configuration_tells_that_b_has_followed() {
         page.act(Action::Example("Configuration"));
         page.wish(Wish::Open);
         let (last, _) = page.walk().pop().unwrap();
-        // The headline tells the latest outcome. With seed 1, the answer to A's write arrives after B has read the new value.
-        let expected = match seed {
-            1 => "A changes /config to \"red\". B's watch on /config fires",
-            _ => "B now uses \"red\"",
-        };
-        assert!(last.contains(expected), "seed {seed}: {last}");
+        assert!(last.contains("B now uses \"red\""), "seed {seed}: {last}");
     }
 }
 
@@ -567,6 +562,7 @@ fn opening_presenting_and_printing_the_gallery_leaves_one_run_with_actions() {
         page.wish(Wish::Exported);
         page.wish(Wish::Enter);
         page.press("End");
+        page.reads(NEXT, "This is the last step");
         page.wish(Wish::Export(Format::Print, None));
         page.wish(Wish::Exported);
         page.wait(400.0);
@@ -591,18 +587,18 @@ fn each_demonstration_has_its_few_steps() {
         ("A version conflict", 3),
         ("A stale read, and sync", 3),
         ("Configuration", 3),
-        ("Group membership", 2),
+        ("Group membership", 3),
         ("A lock with the herd effect", 2),
         ("A lock without the herd effect", 2),
-        ("Electing a leader", 4),
+        ("Electing a leader", 5),
         ("Consensus by sequential znodes", 3),
         ("A barrier", 2),
         ("A follower has a slow disk", 2),
         ("A write invalidates the caches", 3),
         ("A write waits for a cache", 3),
-        ("A lock-delay holds back the next client", 3),
-        ("The master fails while a lock is held", 2),
-        ("A watch receives three changes", 4),
+        ("A lock-delay holds back the next client", 4),
+        ("The master fails while a lock is held", 3),
+        ("A watch receives three changes", 5),
         ("A watcher misses a compaction", 3),
         ("A lease runs out", 3),
         ("Two clients want one lock", 2),

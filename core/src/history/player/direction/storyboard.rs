@@ -1,0 +1,296 @@
+//! Finds the steps of a lecture in one pass through its run.
+//!
+//! A step stops at each key row of the story, and where the consequences of an action end. The steps depend only on
+//! the run's commands and on how long it was watched, so a link gives the same steps as the run that it was made from.
+
+use super::horizon::{self, BURST, SETTLED};
+use super::stops::{Stop, stops};
+use super::{Cue, MAX_CUES, Player, Position, StepRole, labels};
+use crate::explain::{Explain, Weight};
+use crate::ids::EventId;
+use crate::sentence::{About, Part};
+use crate::sim::Record;
+use crate::sorting::SharedSort;
+use crate::time::{Duration, Time};
+use crate::view::Scope;
+use crate::view::story::keys::{Key, KeyRow};
+use crate::view::story::line::about;
+use crate::view::story::rows::is_told;
+use crate::view::story::stretch::Headline;
+use crate::view::story::{Run, words::acts};
+
+/// The most steps that the story adds between two sentences of an author. A longer series is the author's to sum up.
+const MAX_INSERTED: usize = 3;
+
+/// The steps of a lecture while they are being found. Each call goes on from the latest step.
+#[doc(hidden)]
+pub struct Storyboard {
+    /// A copy of the run that has looked ahead. Its reader stands at the latest step.
+    walker: Player,
+    /// How far the run was watched, and how far the consequences of its last action are followed.
+    watched: Time,
+    end: Time,
+    /// The key rows of the whole run, and how many of them are used up.
+    keys: Vec<KeyRow>,
+    keys_done: usize,
+    /// The key moments of servers and clients in the whole run.
+    news: Vec<Record>,
+    /// Where the next step begins to play.
+    from: Position,
+    /// The last event and the number of commands that the steps have told.
+    told: EventId,
+    commands_told: usize,
+    cues: Vec<Cue>,
+}
+
+impl Storyboard {
+    /// Begins before the run's first event. Key rows count at least up to `watched`.
+    pub fn new(player: &Player, watched: Time) -> Self {
+        let mut walker = player.clone();
+        let end = walker.follow_last_action(watched);
+        let mut keys = walker.as_run().key_rows(EventId::new(0));
+        let violations = walker.branch().frontier.monitor.violations().first();
+        keys.extend(violations.map(|first| KeyRow::new(Key::Harm, first.event, first.time)));
+        keys.retain(|row| row.time <= end);
+        keys.shared_sort_by_key(|row| row.event);
+        let moments = walker.branch().moments.until(walker.last_event());
+        let moments = moments.filter(|record| record.who.is_some() && record.time <= end);
+        let moments = moments.filter(|record| is_told(record, Weight::Turn));
+        let mut news: Vec<_> = moments.cloned().collect();
+        news.reverse();
+        let mut beginning = walker.keyframe(0).clone();
+        beginning.world.observe(false);
+        walker.past = Some(beginning);
+        Self {
+            watched,
+            end,
+            keys,
+            keys_done: 0,
+            news,
+            from: walker.position(),
+            told: walker.world().event(),
+            commands_told: 0,
+            cues: Vec::new(),
+            walker,
+        }
+    }
+
+    /// How many commands lie before the latest step's end.
+    pub fn commands_done(&self) -> usize {
+        self.walker.commands_done()
+    }
+
+    /// Adds a step without words that ends at `time`, but not beyond so many commands, because several may share an instant.
+    pub fn stop(&mut self, time: Time, commands: usize) -> &mut Cue {
+        self.walk_to(time, commands);
+        self.keys_done += self.keys[self.keys_done..]
+            .partition_point(|row| row.event <= self.walker.world().event());
+        self.push(Vec::new())
+    }
+
+    /// Adds the first step, which shows the scene just before the command at `place`, or else at `time`.
+    /// Clients that only start then belong to the scene.
+    pub fn set_scene(&mut self, place: usize, time: Time, passes_set_up: bool) {
+        let later = &self.walker.commands()[place..];
+        let first = later.iter().position(|timed| !labels::is_set_up(timed));
+        let skipped = first.filter(|_| passes_set_up).unwrap_or(0);
+        let time = later.get(skipped).map_or(time, |timed| timed.at);
+        self.stop(time, place + skipped).action = None;
+    }
+
+    /// Adds a step for each key row before an author's next sentence. The author tells the last one.
+    pub fn lead_up_to(&mut self, time: Time, commands: usize) {
+        let mut stops = self.take_stops(self.walker.now(), time, commands, usize::MAX);
+        let given = self.walker.commands();
+        stops.pop_if(|last| {
+            let next = given.get(self.commands_before(last.last().event));
+            next.is_none_or(|next| next.at >= time)
+        });
+        // The election before the first command only sets the scene.
+        stops.retain(|stop| stop.rest() < time && self.commands_before(stop.first().event) > 0);
+        if stops.len() <= MAX_INSERTED {
+            self.play_stops(&stops, time);
+        }
+    }
+
+    /// Adds the steps of the next action, which has `count` commands. With a `label`, even routine gets a step.
+    pub fn act(&mut self, count: usize, label: Option<&str>) {
+        let first = self.commands_done();
+        let next = first + count;
+        let commands = self.walker.commands();
+        let own = &commands[first..next];
+        let begun = own.first().map_or(self.walker.now(), |timed| timed.at);
+        let acted = own.last().map_or(begun, |timed| timed.at);
+        let is_idle = count == 0 && label.is_none();
+        let end = if is_idle { self.watched } else { self.end };
+        let limit = commands.get(next).map_or(end, |timed| timed.at);
+        let is_routine = count == 0 || next < commands.len() && own.iter().all(labels::is_set_up);
+        let stops = self.take_stops(begun, limit, next, MAX_CUES - 1);
+        if stops.is_empty() && is_routine && (label.is_none() || count == 0) {
+            return self.walk_to(acted, next);
+        }
+        self.walk_to(begun, first);
+        self.from = self.walker.position();
+        let place = self.cues.len();
+        let rest = stops.last().map(|last| last.rest().max(acted));
+        let later = self.news_between(rest.unwrap_or(acted), limit);
+        let has_news = later.iter().any(|record| !record.fact.gist().is_protocol);
+        let outcome = horizon::outcome(later, acted).min(limit);
+        // A silent wait shows nothing at its end, when the session or the request is no longer in danger.
+        let wait = match stops.first() {
+            Some(stop) if stop.has(Key::Expired) => stop.first().time.since(acted),
+            None if outcome.since(acted) > SETTLED => outcome.since(acted),
+            _ => Duration::ZERO,
+        };
+        if wait > BURST {
+            self.walk_to(acted + Duration::from_micros(wait.as_micros() / 2), next);
+            self.tell(None);
+        }
+        self.play_stops(&stops, limit);
+        if stops.is_empty() || has_news || self.commands_done() < next {
+            self.walk_to(outcome, next);
+            self.tell(None);
+        }
+        if let Some(label) = label {
+            for cue in &mut self.cues[place..] {
+                cue.action = None;
+            }
+            self.cues[place].action = Some(label.to_owned());
+        }
+    }
+
+    /// Adds the steps of all remaining commands. The commands of one instant are one action, unless `named` knows the
+    /// label and the number of commands of the action that begins at a place.
+    pub fn act_all<'a>(&mut self, named: impl Fn(usize) -> Option<(&'a str, usize)>) {
+        while let [first, later @ ..] = &self.walker.commands()[self.commands_done()..] {
+            match named(self.commands_done()) {
+                Some((label, count)) => self.act(count, Some(label)),
+                None => self.act(1 + later.partition_point(|next| next.at == first.at), None),
+            }
+        }
+    }
+
+    pub fn finish(self) -> Vec<Cue> {
+        self.cues
+    }
+
+    fn commands_before(&self, event: EventId) -> usize {
+        let executions = &self.walker.branch().executions;
+        executions.partition_point(|execution| execution.before < event)
+    }
+
+    fn news_between(&self, after: Time, before: Time) -> &[Record] {
+        let later = &self.news[self.news.partition_point(|record| record.time <= after)..];
+        &later[..later.partition_point(|record| record.time <= before)]
+    }
+
+    /// Uses up the key rows from an action at `begun` until `time` that follow at most so many commands.
+    fn take_stops(&mut self, begun: Time, time: Time, commands: usize, limit: usize) -> Vec<Stop> {
+        let (earlier, later) = self.keys.split_at(self.keys_done);
+        let is_due =
+            |row: &&KeyRow| row.time <= time && self.commands_before(row.event) <= commands;
+        let count = later.iter().take_while(is_due).count();
+        self.keys_done += count;
+        // An election that has failed by the time of the action, or that only fails again, is not that action's news.
+        let has_failed = earlier.last().is_some_and(|row| row.key == Key::NoLeader);
+        let is_old = |row: &KeyRow| {
+            row.key == Key::NoLeader && (row.time <= begun || has_failed && row.begun < begun)
+        };
+        stops(later[..count].iter().filter(|row| !is_old(row)), limit)
+    }
+
+    /// Adds a step for each stop. A step ends before the next command, and at `limit` at the latest.
+    fn play_stops(&mut self, stops: &[Stop], limit: Time) {
+        for (place, stop) in stops.iter().enumerate() {
+            let next = stops.get(place + 1);
+            // The aftermath must not give the next stop away.
+            let time = if next.is_some_and(|next| next.first().time <= stop.rest()) {
+                stop.last().time
+            } else {
+                stop.rest().min(limit)
+            };
+            self.walk_to(time, self.commands_before(stop.last().event));
+            self.tell(Some(stop));
+        }
+    }
+
+    /// Replays up to `time`, but stays before the command at the place `commands`.
+    fn walk_to(&mut self, time: Time, commands: usize) {
+        let Player {
+            branches,
+            current,
+            past: Some(cursor),
+            ..
+        } = &mut self.walker
+        else {
+            return;
+        };
+        let recorded = &branches[*current].recording.commands;
+        let count = commands.max(cursor.commands).min(recorded.len());
+        let (given, later) = recorded.split_at(count);
+        let time = later.first().map_or(time, |next| time.min(next.at));
+        let time = time.max(cursor.world.now());
+        while cursor.replay(given, time) {}
+    }
+
+    /// Adds a step that ends here, in the words of the rows inside it.
+    fn tell(&mut self, stop: Option<&Stop>) {
+        if stop.is_some_and(|stop| stop.has(Key::Harm)) {
+            let harm = self.walker.violation_headline().into_iter();
+            self.push(harm.map(|said| said.parts).collect()).role = StepRole::Harm;
+            return;
+        }
+        let run = self.walker.as_run();
+        let own = stop.and_then(|stop| stop.rows.iter().find_map(|row| row.words.clone()));
+        let gap = stop.and_then(|stop| stop.gap.as_ref());
+        let (after, since) = gap.map_or((self.told, self.from.time()), |row| (row.event, row.time));
+        let headline = own.map(Headline::from).or_else(|| {
+            let view = self.walker.view(&Scope::of_log(1, 0));
+            run.headline(&view, after, since)
+        });
+        let Some(Headline { who, news, below }) = headline else {
+            return self.tell_acts();
+        };
+        let lines = [news, below].into_iter().filter(|line| !line.is_empty());
+        let cue = self.push(lines.map(|clauses| joined(&clauses)).collect());
+        cue.about.endpoints.extend(who);
+    }
+
+    /// Adds a step in which nothing has come of the commands yet.
+    fn tell_acts(&mut self) {
+        let run = self.walker.as_run();
+        let own = self.commands_told..run.commands.len();
+        let deeds = acts::recap(Run {
+            commands: &run.commands[own.clone()],
+            executions: &run.executions[own],
+            ..run
+        });
+        let is_inside = |record: &&Record| record.event > self.told;
+        let subject = (run.moments.until(run.world.event()).take_while(is_inside))
+            .find(|record| record.who.is_none())
+            .map(about);
+        let cue = self.push(Vec::from_iter(deeds.as_deref().map(Part::of_text)));
+        cue.about = subject.unwrap_or_default();
+        cue.has_news = false;
+    }
+
+    fn push(&mut self, sentences: Vec<Vec<Part>>) -> &mut Cue {
+        let at = self.walker.position();
+        let given = &self.walker.commands()[self.commands_told..self.commands_done()];
+        let cue = Cue {
+            from: self.from,
+            action: labels::label(given),
+            ..Cue::new(at, sentences, About::default())
+        };
+        self.from = at;
+        self.told = self.walker.world().event();
+        self.commands_told = self.commands_done();
+        self.cues.push_mut(cue)
+    }
+}
+
+/// Clauses as one line of sentences.
+fn joined(clauses: &[String]) -> Vec<Part> {
+    let sentences: Vec<_> = clauses.iter().map(|own| Part::of_clause(own)).collect();
+    sentences.join(&Part::Text(" ".to_owned()))
+}

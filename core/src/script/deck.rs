@@ -1,0 +1,158 @@
+//! What a lecturer has changed about the steps of a lecture, as the lines `title` and `slide` of a script.
+//!
+//! [`Step`] is released and cannot grow, so a `slide` line does nothing in a run, and only this module reads it.
+
+use std::fmt;
+
+use super::parse::cursor::Cursor;
+use super::parse::lexer::Quoted;
+use super::parse::step::slide;
+use super::{Names, Step, parse, parse_line};
+use crate::time::Time;
+
+/// The title of a lecture, and the steps that it skips or rewords.
+#[doc(hidden)]
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Deck {
+    pub title: Option<String>,
+    edits: Vec<(Slide, SlideEdit)>,
+}
+
+/// Names a step by its end, so that an edit never moves to another step when earlier steps come or go.
+#[doc(hidden)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Slide {
+    pub time: Time,
+    /// Its place among the steps that end at that time, from 1.
+    pub number: u64,
+}
+
+#[doc(hidden)]
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum SlideEdit {
+    Skip,
+    /// The headline, and the line below it.
+    Words(String, Option<String>),
+}
+
+fn begins_with(line: &str, word: &str) -> bool {
+    line.split_whitespace().next() == Some(word)
+}
+
+impl Deck {
+    /// The first title of a script, and its `slide` lines. Of two lines about one step, the later counts.
+    pub fn read(script: &str) -> Self {
+        let mut deck = Self::default();
+        for line in script.lines() {
+            if begins_with(line, "slide")
+                && let Ok(Some((slide, edit))) =
+                    Cursor::read_line(line, 1, &Names::default(), slide)
+            {
+                deck.set(slide, Some(edit));
+            } else if begins_with(line, "title")
+                && let Ok(Some(Step::Title(title))) = parse_line(line, 1)
+            {
+                deck.title.get_or_insert(title);
+            }
+        }
+        deck
+    }
+
+    pub fn edit_of(&self, slide: Slide) -> Option<&SlideEdit> {
+        let found = self.edits.iter().find(|(own, _)| *own == slide);
+        found.map(|(_, edit)| edit)
+    }
+
+    /// Without an edit, the step is as the run gives it.
+    pub fn set(&mut self, slide: Slide, edit: Option<SlideEdit>) {
+        self.edits.retain(|(own, _)| *own != slide);
+        self.edits.extend(edit.map(|edit| (slide, edit)));
+    }
+
+    pub fn show_skipped(&mut self) {
+        self.edits.retain(|(_, edit)| *edit != SlideEdit::Skip);
+    }
+
+    /// The script with these lines in place of its own.
+    pub fn write_into(&self, script: &str) -> String {
+        let Some(parsed) = parse(script).ok().filter(|_| Self::read(script) != *self) else {
+            return script.to_owned();
+        };
+        let steps = || parsed.steps.iter();
+        let title = steps().find(|step| matches!(step.value, Step::Title(_)));
+        // A reader meets a script at its first words, and the title must not move that place.
+        let home = title.or(steps().find(|step| step.value.speaks()));
+        let home = home.or(steps().next()).map(|step| step.line);
+        let mut text = String::new();
+        for (number, line) in (1..).zip(script.lines()) {
+            if Some(number) == home {
+                text.push_str(&self.to_string());
+            }
+            if !begins_with(line, "slide") && title.is_none_or(|title| title.line != number) {
+                text.push_str(line);
+                text.push('\n');
+            }
+        }
+        if home.is_none() {
+            text.push_str(&self.to_string());
+        }
+        text
+    }
+}
+
+impl fmt::Display for Deck {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(title) = &self.title {
+            writeln!(f, "title {}", Quoted(title))?;
+        }
+        for (Slide { time, number }, edit) in &self.edits {
+            write!(f, "slide {time}")?;
+            if *number > 1 {
+                write!(f, " number {number}")?;
+            }
+            match edit {
+                SlideEdit::Skip => writeln!(f, " skip")?,
+                SlideEdit::Words(text, None) => writeln!(f, " {}", Quoted(text))?,
+                SlideEdit::Words(text, Some(why)) => {
+                    writeln!(f, " {} {}", Quoted(text), Quoted(why))?;
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const LINES: &str = "title \"A \\\"split\\\" vote\"\nslide 5ms skip\nslide 5ms number 2 \"Look.\" \"Why?\"\nslide 1s \"Done.\"\n";
+
+    #[test]
+    fn the_lines_of_a_deck_replace_a_scripts_own_and_stand_before_its_first_words() {
+        let deck = Deck::read(LINES);
+        assert_eq!(deck.to_string(), LINES);
+        for (script, before, after) in [
+            ("seed 2\nend 1s", "seed 2\n", "end 1s\n"),
+            ("seed 2", "seed 2\n", ""),
+            ("wait 1s\nsay \"Hi\"", "wait 1s\n", "say \"Hi\"\n"),
+            ("slide 2s skip\nwait 1s\ntitle \"Old\"", "wait 1s\n", ""),
+        ] {
+            let written = deck.write_into(script);
+            assert_eq!(written, format!("{before}{LINES}{after}"));
+            assert!(parse(&written).is_ok());
+        }
+    }
+
+    #[test]
+    fn a_slide_line_needs_a_time_and_an_edit() {
+        for line in [
+            "slide",
+            "slide 3 skip",
+            "slide 1s",
+            "slide 1s number 0 skip",
+        ] {
+            assert!(parse(line).is_err(), "{line}");
+        }
+    }
+}

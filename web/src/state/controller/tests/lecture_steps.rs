@@ -1,0 +1,185 @@
+//! Where the steps of a lecture stop, what they say, and how a lecturer changes them.
+
+use quorumscope_core::script::link;
+
+use super::page::Page;
+use super::present::{HEADLINE, NEXT, partition};
+use crate::state::action::Action;
+use crate::state::lecture::{Edit, Wish};
+
+/// Presents a script whose lines are separated by semicolons.
+fn presented(lines: &str) -> Page {
+    let fragment = link::encode(&lines.replace("; ", "\n"));
+    let mut page = Page::at(&format!("#run={fragment}"));
+    page.wish(Wish::Open);
+    page
+}
+
+/// Asserts that the steps after the first have these words above their pictures, and that there are no others.
+#[track_caller]
+fn assert_steps(page: &mut Page, expected: &[&str]) {
+    let mut told = Vec::new();
+    while !page.has("[data-present=next][aria-disabled]") {
+        page.skip();
+        told.push(page.texts(HEADLINE).join(" "));
+    }
+    let mut pairs = told.iter().zip(expected);
+    let is_same = pairs.all(|(said, words)| said.contains(words));
+    assert!(is_same && told.len() == expected.len(), "{told:#?}");
+}
+
+const SPLIT_VOTE: &str = "seed 5; at 108.856ms crash S1; at 135.512ms timeout S2; at 135.512ms timeout S3; at 135.512ms timeout S4; end 140ms";
+
+#[test]
+fn a_split_vote_has_a_step_whose_picture_still_shows_its_term() {
+    let mut page = presented(SPLIT_VOTE);
+    page.skip();
+    page.skip();
+    page.reads(HEADLINE, "term 2 ends without a leader");
+    assert!(page.holds("S2 candidate and S3 candidate and S4 candidate and S5 term = 2"));
+    assert_steps(&mut page, &["S5 becomes leader of term 3"]);
+}
+
+#[test]
+fn a_change_of_zabs_leader_stops_at_the_election_the_epoch_and_the_synchronisation() {
+    let mut page = presented("protocol zab; seed 7; at 300ms crash leader; end 301ms");
+    let phases = [
+        "S4 wins the election",
+        "S4 begins epoch 2",
+        "S4 becomes leader",
+    ];
+    assert_steps(&mut page, &phases);
+}
+
+#[test]
+fn a_write_is_not_called_lost_until_it_leaves_the_logs() {
+    let mut page = presented(
+        "seed 5; at 187ms partition S1 S2 | S3 S4 S5; at 500ms request S1; at 630ms request S1; at 900ms heal all; end 901ms",
+    );
+    let steps = [
+        "becomes leader of term 2",
+        "x = 1 is not committed",
+        "x = 2 is not committed",
+        "S1 steps down",
+    ];
+    assert_steps(&mut page, &steps);
+    page.reads(".presenting .state", "x = 1 and x = 2 are lost");
+}
+
+#[test]
+fn a_lock_holder_that_is_cut_off_has_a_step_while_it_still_owns_the_lock() {
+    let mut page = presented(
+        "protocol zab; seed 5; at 250ms client A open timeout 2s; at 320ms client B open timeout 2s; at 430ms client A create /lock ephemeral; at 520ms client B exists /lock watch; at 660ms isolate A; end 661ms",
+    );
+    page.reads(NEXT, "/lock");
+    page.skip();
+    page.reads(NEXT, "watch");
+    assert!(!page.text(NEXT).contains("exists /lock"));
+    page.skip();
+    page.skip();
+    page.reads(HEADLINE, "A loses its connection");
+    assert!(page.holds("znode /lock"));
+    assert_steps(&mut page, &["A's session ends"]);
+}
+
+#[test]
+fn a_written_script_tells_what_comes_of_each_command() {
+    let mut page = presented(
+        "protocol zab; servers 3; wait 400ms; client A open timeout 2s; wait 200ms; client A create /menu soup; wait 200ms; client A set /menu stew; wait 200ms",
+    );
+    page.act(Action::ShowClients(true));
+    assert_steps(&mut page, &["A creates /menu", "A changes /menu"]);
+}
+
+#[test]
+fn the_story_adds_only_the_key_rows_that_an_author_passes_over() {
+    let start = "seed 5; until leader; say \"Look.\"; crash leader; until leader";
+    assert_steps(
+        &mut presented(&format!("{start}; say \"Done.\"")),
+        &["Done."],
+    );
+    let goes_on = format!("{start}; request leader; wait 200ms; say \"Done.\"; request leader");
+    let steps = ["becomes leader of term 2", "Done.", "x = 2 is committed"];
+    assert_steps(&mut presented(&goes_on), &steps);
+}
+
+#[test]
+fn a_step_begins_where_the_previous_one_ends() {
+    let mut page = partition();
+    page.wish(Wish::Open);
+    for _ in 0..4 {
+        let end = page.model.player().position();
+        page.skip();
+        let lecture = page.screen.presenting.lecture.as_ref().unwrap();
+        assert_eq!(lecture.step_start(&page.model), Some(end));
+    }
+}
+
+#[test]
+fn the_commands_of_one_instant_are_one_step() {
+    let mut page = presented(&format!("seed 5; wait 500ms{}", "; request S1".repeat(300)));
+    page.reads(NEXT, "300 times");
+    assert_steps(&mut page, &["x = 1 to x = 300 are committed"]);
+}
+
+fn lecture_link(page: &mut Page) -> Page {
+    page.wish(Wish::Leave);
+    page.push("Share");
+    let link = page.text("[data-way='Lecture link'] textarea");
+    let mut shared = Page::at(link.split_once("laboratory.html?present").unwrap().1);
+    shared.wish(Wish::Open);
+    shared
+}
+
+#[test]
+fn a_title_a_skipped_step_and_new_words_outlast_a_reload_and_go_into_the_link() {
+    for mut page in [partition(), Page::at("?paused&scenario=leader-crash")] {
+        page.wish(Wish::Open);
+        let usual = page.walk();
+        page.press("Home");
+        page.skip();
+        page.click("[data-present=skip]");
+        page.reads(HEADLINE, &usual[2].0);
+        page.wish(Wish::Edit(Edit::Title("Week 3".into())));
+        page.wish(Wish::Edit(Edit::Words(
+            "Say \"why\".".into(),
+            "See Fig. 8.".into(),
+        )));
+
+        let mut page = page.reload("?paused");
+        assert_eq!(page.texts(HEADLINE), ["Say \"why\".", "See Fig. 8."]);
+        page.press("Home");
+        let edited = page.walk();
+        assert_eq!(edited.len(), usual.len() - 1);
+
+        let mut shared = lecture_link(&mut page);
+        assert_eq!(shared.text(".present-bar h1"), "Week 3");
+        assert_eq!(shared.walk(), edited);
+        shared.press("Home");
+        shared.skip();
+        shared.wish(Wish::Edit(Edit::Words(String::new(), String::new())));
+        shared.click("[data-present=unskip]");
+        shared.press("Home");
+        assert_eq!(shared.walk(), usual);
+    }
+}
+
+#[test]
+fn a_stored_run_keeps_the_changes_to_its_lecture() {
+    let mut page = partition();
+    page.wish(Wish::Open);
+    page.wish(Wish::Edit(Edit::Title("Week 3".into())));
+    page.wish(Wish::Leave);
+    let mut page = page.reload("?paused");
+    page.wish(Wish::Open);
+    assert_eq!(page.text(".present-bar h1"), "Week 3");
+}
+
+#[test]
+fn a_lecture_keeps_a_step_even_if_its_script_skips_all() {
+    let mut page = presented("slide 0ms skip; slide 0ms number 2 skip; say \"One.\"; say \"Two.\"");
+    assert_eq!(page.texts(HEADLINE), ["Two."]);
+    page.lacks("[data-present=skip]");
+    page.click("[data-present=unskip]");
+    page.reads(".place", "2 of 2");
+}

@@ -1,0 +1,91 @@
+//! A lecturer's changes to a lecture: its title, and the steps that it skips or rewords.
+
+use quorumscope_core::history::Cue;
+use quorumscope_core::script::{Slide, SlideEdit};
+
+use super::Lecture;
+use crate::state::model::Model;
+
+/// A change to the lecture, or to the step that is shown.
+#[doc(hidden)]
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Edit {
+    /// An empty title brings the usual one back.
+    Title(String),
+    /// The headline and the line below it. An empty headline brings the step's own words back.
+    Words(String, String),
+    Skip,
+    ShowSkipped,
+}
+
+/// The names of steps, which are in the order of the run.
+fn slides(steps: &[Cue]) -> impl Iterator<Item = Slide> {
+    let instants = steps.chunk_by(|one, next| one.at.time() == next.at.time());
+    instants.flat_map(|same| {
+        (1..).zip(same).map(|(number, step)| Slide {
+            time: step.at.time(),
+            number,
+        })
+    })
+}
+
+impl Lecture {
+    /// Makes the steps that are shown from those that were found.
+    pub(super) fn arrange(&mut self, model: &Model) {
+        let deck = model.deck();
+        self.steps.clear();
+        self.slides.clear();
+        let mut skipped: Option<Cue> = None;
+        for (slide, found) in slides(&self.found).zip(self.found.iter()) {
+            let mut step = found.clone();
+            // The next step plays what a skipped step would have played.
+            if let Some(skipped) = skipped.take() {
+                step.from = skipped.from;
+                step.action = step.action.or(skipped.action);
+            }
+            match deck.edit_of(slide) {
+                Some(SlideEdit::Skip) => {
+                    skipped = Some(step);
+                    continue;
+                }
+                Some(SlideEdit::Words(text, why)) => step.reword(text, why.as_deref()),
+                None => {}
+            }
+            self.steps.push(step);
+            self.slides.push(slide);
+        }
+        // A script may skip every step, but a lecture needs one.
+        if self.steps.is_empty() {
+            self.steps.extend(skipped);
+            self.slides.extend(slides(&self.found).last());
+        }
+    }
+
+    pub(crate) fn skipped_steps(&self) -> usize {
+        self.found.len() - self.steps.len()
+    }
+
+    /// Changes the lecture, and shows the same step again, or else the next.
+    pub(crate) fn edit(&mut self, model: &mut Model, edit: Edit) {
+        let Some(&slide) = self.slides.get(self.place) else {
+            return;
+        };
+        let filled = |text: &str| Some(text.trim().to_owned()).filter(|text| !text.is_empty());
+        let mut deck = model.deck();
+        match edit {
+            Edit::Title(title) => deck.title = filled(&title),
+            Edit::Words(text, why) => {
+                let words = filled(&text).map(|text| SlideEdit::Words(text, filled(&why)));
+                deck.set(slide, words);
+            }
+            Edit::Skip if self.steps.len() > 1 => deck.set(slide, Some(SlideEdit::Skip)),
+            Edit::Skip => {}
+            Edit::ShowSkipped => deck.show_skipped(),
+        }
+        model.edited_deck = Some(deck);
+        self.title = super::title(model);
+        self.arrange(model);
+        let place = self.slides.iter().position(|own| *own == slide);
+        self.show(model, place.unwrap_or(self.place.min(self.steps.len() - 1)));
+    }
+}
