@@ -17,13 +17,7 @@ fn lecture_links_open_in_present_and_reach_their_steps() {
     let page = Page::blank();
     // Each step then shows its outcome at once.
     page.prefer(&[("prefers-reduced-motion", "reduce")]);
-    for name in [
-        "01-own-run",
-        "02-example",
-        "03-scenario",
-        "04-disaster",
-        "05-question",
-    ] {
+    for name in ["01-own-run", "02-example", "03-scenario", "05-question"] {
         let lecture = format!("{RELEASE}/lectures/{name}");
         let stored = read_json(&format!("{lecture}.steps.json"));
         let steps = stored["steps"].as_array().unwrap();
@@ -47,6 +41,29 @@ fn lecture_links_open_in_present_and_reach_their_steps() {
             page.press("PageDown");
         }
     }
+}
+
+/// Release 0.1.7 gave the link of a disaster one step for each action. It now has the steps that lead to its harm.
+#[test]
+fn the_lecture_link_of_a_disaster_ends_on_the_same_harm() {
+    let lecture = format!("{RELEASE}/lectures/04-disaster");
+    let stored = read_json(&format!("{lecture}.steps.json"));
+    let last = stored["steps"].as_array().unwrap().last().unwrap();
+    let page = Page::blank();
+    page.open(
+        &read(&format!("{lecture}.url"))
+            .trim()
+            .replace(HOST, page.address()),
+    );
+    page.see(&format!(".presenting[data-pane={}]", stored["pane"]));
+    page.reads(".place", "1 of");
+    page.press("End");
+    page.see(".presenting.has-harm");
+    let view = page.view();
+    let violations = view["violations"].as_array().unwrap().iter();
+    let violated: Vec<_> = violations.map(|found| &found["invariant"]).collect();
+    assert_eq!(json!(violated), last["shown"]["violations"]);
+    assert_eq!(page.eval("$$('.notice').length"), 0);
 }
 
 #[test]

@@ -305,6 +305,9 @@ mod tests {
                 let script = parse(&format!("{protocol}\n{example}"));
                 let printed = script.unwrap().to_string();
                 assert!(printed.contains(&format!("{example}\n")), "{printed}");
+            } else if form.word() == "slide" {
+                let printed = crate::script::Deck::read(example).to_string();
+                assert_eq!(printed.trim_end(), example);
             } else {
                 let step = parse_line(example, 1).unwrap().unwrap();
                 let whole = match example.strip_prefix("read A ") {

@@ -98,6 +98,10 @@ impl<'a> Run<'a> {
                     && (worth < Worth::Trouble || worth == Worth::Expiry && *own < worth)
             }
         });
+        // What others get from it says more than the same client's earlier requests.
+        if told.iter().any(|(_, other)| other.who != row.who) {
+            told.retain(|(_, other)| other.who != row.who);
+        }
         let next = told.iter().map(|(own, _)| *own).max();
         told.retain(|(own, _)| Some(*own) == next);
         if !told.is_empty() {

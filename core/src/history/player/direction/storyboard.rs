@@ -35,7 +35,8 @@ pub struct Storyboard {
     keys_done: usize,
     /// The key moments of servers and clients in the whole run.
     news: Vec<Record>,
-    /// Where the next step begins to play.
+    /// Where a step would rest now, and where the next step begins to play.
+    here: Position,
     from: Position,
     /// The last event and the number of commands that the steps have told.
     told: EventId,
@@ -67,6 +68,7 @@ impl Storyboard {
             keys,
             keys_done: 0,
             news,
+            here: walker.position(),
             from: walker.position(),
             told: walker.world().event(),
             commands_told: 0,
@@ -107,7 +109,9 @@ impl Storyboard {
             next.is_none_or(|next| next.at >= time)
         });
         // The election before the first command only sets the scene.
-        stops.retain(|stop| stop.rest() < time && self.commands_before(stop.first().event) > 0);
+        stops.retain(|stop| {
+            self.rest(stop, true) < time && self.commands_before(stop.first().event) > 0
+        });
         if stops.len() <= MAX_INSERTED {
             self.play_stops(&stops, time);
         }
@@ -130,9 +134,9 @@ impl Storyboard {
             return self.walk_to(acted, next);
         }
         self.walk_to(begun, first);
-        self.from = self.walker.position();
+        self.from = self.here;
         let place = self.cues.len();
-        let rest = stops.last().map(|last| last.rest().max(acted));
+        let rest = stops.last().map(|last| self.rest(last, true).max(acted));
         let later = self.news_between(rest.unwrap_or(acted), limit);
         let has_news = later.iter().any(|record| !record.fact.gist().is_protocol);
         let outcome = horizon::outcome(later, acted).min(limit);
@@ -199,6 +203,16 @@ impl Storyboard {
         stops(later[..count].iter().filter(|row| !is_old(row)), limit)
     }
 
+    /// When the picture of a stop is complete. The last stop also shows what comes of its aftermath, such as a new leader's first commit.
+    fn rest(&self, stop: &Stop, is_last: bool) -> Time {
+        let aftermath = self.news_between(stop.last().time, stop.rest());
+        if is_last && !aftermath.is_empty() {
+            horizon::outcome(aftermath, stop.last().time).max(stop.rest())
+        } else {
+            stop.rest()
+        }
+    }
+
     /// Adds a step for each stop. A step ends before the next command, and at `limit` at the latest.
     fn play_stops(&mut self, stops: &[Stop], limit: Time) {
         for (place, stop) in stops.iter().enumerate() {
@@ -207,7 +221,7 @@ impl Storyboard {
             let time = if next.is_some_and(|next| next.first().time <= stop.rest()) {
                 stop.last().time
             } else {
-                stop.rest().min(limit)
+                self.rest(stop, next.is_none()).min(limit)
             };
             self.walk_to(time, self.commands_before(stop.last().event));
             self.tell(Some(stop));
@@ -228,9 +242,19 @@ impl Storyboard {
         let recorded = &branches[*current].recording.commands;
         let count = commands.max(cursor.commands).min(recorded.len());
         let (given, later) = recorded.split_at(count);
-        let time = later.first().map_or(time, |next| time.min(next.at));
-        let time = time.max(cursor.world.now());
-        while cursor.replay(given, time) {}
+        let due = later
+            .first()
+            .map(|next| next.at)
+            .filter(|next| *next <= time);
+        let time = due.unwrap_or(time).max(cursor.world.now());
+        while cursor.replay(given, time) {
+            self.here.time = cursor.world.now();
+        }
+        self.here.moves = cursor.moves;
+        // Just before a command, the steps of stored links rest at the last move.
+        if due.is_none() {
+            self.here.time = time;
+        }
     }
 
     /// Adds a step that ends here, in the words of the rows inside it.
@@ -275,7 +299,7 @@ impl Storyboard {
     }
 
     fn push(&mut self, sentences: Vec<Vec<Part>>) -> &mut Cue {
-        let at = self.walker.position();
+        let at = self.here;
         let given = &self.walker.commands()[self.commands_told..self.commands_done()];
         let cue = Cue {
             from: self.from,
