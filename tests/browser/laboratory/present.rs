@@ -29,7 +29,7 @@ fn a_remote_turns_steps_whose_text_a_lecture_hall_can_read() {
     let page = presented();
     page.press("ArrowRight");
     page.press("PageDown");
-    page.wait_until("$('.state').textContent.includes('becomes leader of term 2')");
+    page.wait_until("$('.state').textContent.includes('Two leaders')");
     page.wait_until(&format!("{SMALLEST} >= 20"));
     page.click("[data-present=back]");
     page.wait_until("$('.place').textContent === '1 of 2'");

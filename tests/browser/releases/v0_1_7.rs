@@ -61,8 +61,15 @@ fn the_lecture_link_of_a_disaster_ends_on_the_same_harm() {
     page.see(".presenting.has-harm");
     let view = page.view();
     let violations = view["violations"].as_array().unwrap().iter();
-    let violated: Vec<_> = violations.map(|found| &found["invariant"]).collect();
-    assert_eq!(json!(violated), last["shown"]["violations"]);
+    let violated: Vec<_> = violations.map(|found| found["invariant"].clone()).collect();
+    // The old last step lay beyond the end of the recording, where further invariants fail.
+    assert!(
+        last["shown"]["violations"]
+            .as_array()
+            .unwrap()
+            .starts_with(&violated)
+    );
+    assert!(violated.contains(&json!("committed_stays_committed")));
     assert_eq!(page.eval("$$('.notice').length"), 0);
 }
 

@@ -2,7 +2,7 @@
 
 use quorumscope_core::history::{Cue, StepRole};
 use quorumscope_core::ids::Endpoint;
-use quorumscope_core::view::{Part, Sentence, Urgency, sentence, state_of};
+use quorumscope_core::view::{Part, Sentence, Topic, Urgency, sentence, state_of};
 
 use super::Lecture;
 use crate::state::clients_scene::Scene;
@@ -44,24 +44,31 @@ impl Lecture {
             None => state_of(model.player().world()),
         };
         let next = self.steps.get(self.place + 1);
-        let mut lines = match scene {
-            // A lesson sums a whole action up.
-            Some(scene) if next.is_none_or(|next| next.action.is_some()) => {
-                scene.trail.lesson(&scene.view, scene.cluster.protocol)
-            }
-            _ => Vec::new(),
-        };
+        let ends_action = next.is_none_or(|next| next.action.is_some());
+        let lesson = scene
+            .filter(|_| ends_action)
+            .map(|scene| scene.trail.lesson(&scene.view, scene.cluster.protocol));
+        let lesson = lesson.unwrap_or_default();
         let subjects = &step.about.endpoints;
-        let is_repeated = if step.has_news {
+        let is_of_server = matches!(subjects[..], [Endpoint::Server(_)]);
+        let trouble = state.first().filter(|first| {
+            let mut named = first.parts.iter().flat_map(|part| part.about().endpoints);
+            first.urgency < Urgency::Calm && named.any(|end| subjects.contains(&end))
+        });
+        let mut own = step.sentences();
+        if !step.has_news && trouble.is_some() {
+            // The state line tells the action, and what it endangers.
+            own.clear();
+        } else if is_of_server && !lesson.is_empty() && !own.is_empty() {
             // The lesson tells what a server has done to the clients, and better than that server's row.
-            !lines.is_empty() && matches!(subjects[..], [Endpoint::Server(_)])
-        } else {
-            let first = state.first().filter(|first| first.urgency < Urgency::Calm);
-            let parts = first.into_iter().flat_map(|first| &first.parts);
-            (parts.flat_map(|part| part.about().endpoints)).any(|named| subjects.contains(&named))
-        };
-        lines.extend(step.sentences().into_iter().skip(usize::from(is_repeated)));
-        lines.extend(state);
-        lines
+            own.remove(0);
+        } else if is_of_server
+            && ends_action
+            && trouble.is_some_and(|said| said.topic == Topic::Leadership)
+        {
+            // That the cluster now has two leaders matters more than who has voted.
+            own.truncate(1);
+        }
+        [lesson, own, state].concat()
     }
 }

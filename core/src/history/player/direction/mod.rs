@@ -314,13 +314,7 @@ impl Rehearsal {
         let mut cursor = beginning.clone();
         let cue = |(row, tense): (&Row<'_>, &str)| {
             while cursor.world().event() < trace.moments[row.moment()].event && cursor.step() {}
-            let (text, why) = (row.step).clauses(player.as_run(), trace, &row.about.endpoints);
-            let clauses = [Some(format!("{tense}{text}")), why].into_iter().flatten();
-            let sentences = clauses.map(|clause| Part::of_clause(&clause)).collect();
-            Cue {
-                label: row.step.label(&row.about.endpoints),
-                ..Cue::new(cursor.position(), sentences, row.about.clone())
-            }
+            row.cue(player, trace, cursor.position(), tense)
         };
         let rows = chosen.iter().map(|place| (&rows[*place], ""));
         let mut cues: Vec<_> = background.chain(rows).map(cue).collect();

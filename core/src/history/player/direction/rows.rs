@@ -3,6 +3,7 @@
 use super::super::Player;
 use super::subjects::Subjects;
 use super::writes::Write;
+use super::{Cue, Position};
 use crate::client::ClientFact;
 use crate::client::recipes::Progress;
 use crate::concern::Applied;
@@ -10,7 +11,7 @@ use crate::explain::{Explain, Weight};
 use crate::gist::{FactKind, Gist};
 use crate::ids::{ClientId, Endpoint};
 use crate::script::{ClientAction, Command};
-use crate::sentence::About;
+use crate::sentence::{About, Part};
 use crate::sim::{Fact, Record, WorldFact};
 use crate::sorting::SharedSort;
 use crate::view::causes::{Request, Trace};
@@ -44,6 +45,18 @@ impl Row<'_> {
                 (Step::Watches(_), Step::Watches(_)) => true,
                 _ => false,
             }
+    }
+
+    /// Its step, whose sentence begins with `tense`.
+    pub(super) fn cue(&self, player: &Player, trace: &Trace, at: Position, tense: &str) -> Cue {
+        let actors = &self.about.endpoints;
+        let (text, why) = self.step.clauses(player.as_run(), trace, actors);
+        let clauses = [Some(format!("{tense}{text}")), why].into_iter().flatten();
+        let sentences = clauses.map(|clause| Part::of_clause(&clause)).collect();
+        Cue {
+            label: self.step.label(actors),
+            ..Cue::new(at, sentences, self.about.clone())
+        }
     }
 
     pub(super) fn moment(&self) -> usize {

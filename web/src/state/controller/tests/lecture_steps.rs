@@ -57,7 +57,7 @@ fn a_write_is_not_called_lost_until_it_leaves_the_logs() {
         "seed 5; at 187ms partition S1 S2 | S3 S4 S5; at 500ms request S1; at 630ms request S1; at 900ms heal all; end 901ms",
     );
     let steps = [
-        "becomes leader of term 2",
+        "becomes leader of term 2. Two leaders",
         "x = 1 is not committed",
         "x = 2 is not committed",
         "S1 steps down",
@@ -133,7 +133,9 @@ fn lecture_link(page: &mut Page) -> Page {
 
 #[test]
 fn a_title_a_skipped_step_and_new_words_outlast_a_reload_and_go_into_the_link() {
-    for mut page in [partition(), Page::at("?paused&scenario=leader-crash")] {
+    let ways: [fn() -> Page; 2] = [partition, || Page::at("?paused&scenario=leader-crash")];
+    for open in ways {
+        let mut page = open();
         page.wish(Wish::Open);
         let usual = page.walk();
         page.press("Home");
