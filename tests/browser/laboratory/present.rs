@@ -39,6 +39,20 @@ fn a_remote_turns_steps_whose_text_a_lecture_hall_can_read() {
 }
 
 #[test]
+fn the_menu_gives_the_lecture_a_title_and_a_step_other_words() {
+    let page = presented();
+    page.click(".present-menu > summary");
+    page.eval("void ($$('.present-words input').forEach((field, place) => (field.value = ['Week 3', 'Look.', ''][place])))");
+    page.click("[data-present=reword]");
+    page.wait_until(
+        "$('.present-bar h1').textContent === 'Week 3' && $('.state p').textContent === 'Look.'",
+    );
+    page.click(".present-menu > summary");
+    page.click("[data-present=skip]");
+    page.reads(".present-bar .place", "1 of 1");
+}
+
+#[test]
 fn the_address_opens_present_and_forgets_it_afterwards() {
     let page = Page::at("laboratory.html?scenario=first-election&present");
     page.click("[data-present=next]");

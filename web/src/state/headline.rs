@@ -35,8 +35,6 @@ pub(crate) enum Source {
     Picture,
     /// The state with the subject of a figure first.
     Subject,
-    /// In Present, what the clients have shown in this step.
-    Lesson,
     /// A violation, or the end of a search's run.
     Verdict,
     /// The plot of a sweep, behind which the run is out of sight.

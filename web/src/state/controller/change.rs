@@ -26,7 +26,7 @@ impl<P: Pictures> Controller<P> {
     fn stretch(&self, model: &Model) -> Option<Stretch> {
         let here = model.player().position();
         if let Some(lecture) = self.presenting.lecture.as_ref().filter(|_| FULL) {
-            let rests = lecture.is_followed(model) && !lecture.is_playing(model);
+            let rests = lecture.resting_step(model).is_some();
             let start = lecture.step_start(model);
             let step = start.map_or(Stretch::Opening(here), |start| Stretch::Step(start, here));
             return rests.then_some(step);

@@ -3,6 +3,7 @@
 use super::super::Player;
 use super::subjects::Subjects;
 use super::writes::Write;
+use super::{Cue, Position};
 use crate::client::ClientFact;
 use crate::client::recipes::Progress;
 use crate::concern::Applied;
@@ -10,7 +11,7 @@ use crate::explain::{Explain, Weight};
 use crate::gist::{FactKind, Gist};
 use crate::ids::{ClientId, Endpoint};
 use crate::script::{ClientAction, Command};
-use crate::sentence::About;
+use crate::sentence::{About, Part};
 use crate::sim::{Fact, Record, WorldFact};
 use crate::sorting::SharedSort;
 use crate::view::causes::{Request, Trace};
@@ -46,6 +47,18 @@ impl Row<'_> {
             }
     }
 
+    /// Its step, whose sentence begins with `tense`.
+    pub(super) fn cue(&self, player: &Player, trace: &Trace, at: Position, tense: &str) -> Cue {
+        let actors = &self.about.endpoints;
+        let (text, why) = self.step.clauses(player.as_run(), trace, actors);
+        let clauses = [Some(format!("{tense}{text}")), why].into_iter().flatten();
+        let sentences = clauses.map(|clause| Part::of_clause(&clause)).collect();
+        Cue {
+            label: self.step.label(actors),
+            ..Cue::new(at, sentences, self.about.clone())
+        }
+    }
+
     pub(super) fn moment(&self) -> usize {
         self.moments[self.moments.len() - 1]
     }
@@ -70,6 +83,18 @@ pub(super) fn effects_on_clients(rows: &[Row<'_>], is_at_rest: bool) -> Vec<usiz
         .flatten()
         .map(Row::moment)
         .collect()
+}
+
+/// The moments at which a client first loses its server, and at which a client last connects.
+pub(super) fn reconnections(rows: &[Row<'_>]) -> Vec<usize> {
+    let fact = |row: &Row<'_>, is_meant: fn(&ClientFact) -> bool| matches!(&row.step, Step::Facts(group) if matches!(&group.first().fact, Fact::Client(own) if is_meant(own)));
+    let is_loss = |own: &ClientFact| matches!(own, ClientFact::Disconnected { .. });
+    let is_return = |own: &ClientFact| matches!(own, ClientFact::Connected { .. });
+    let Some(loss) = rows.iter().position(|row| fact(row, is_loss)) else {
+        return Vec::new();
+    };
+    let back = rows[loss..].iter().rfind(|row| fact(row, is_return));
+    back.map_or_else(Vec::new, |back| vec![rows[loss].moment(), back.moment()])
 }
 
 pub(super) struct Rows<'a> {

@@ -96,7 +96,7 @@ fn one_value_in_two_ballots_is_no_conflict() {
     page.load(script);
     let mut differing = Vec::new();
     present(&mut page, |page| {
-        differing.extend(page.texts(".indices .differs"))
+        differing.extend(page.texts(".indices .differs"));
     });
     differing.dedup();
     assert_eq!(differing, ["4"]);

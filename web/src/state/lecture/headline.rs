@@ -1,0 +1,74 @@
+//! The words above the picture of a step.
+
+use quorumscope_core::history::{Cue, StepRole};
+use quorumscope_core::ids::Endpoint;
+use quorumscope_core::view::{Part, Sentence, Topic, Urgency, sentence, state_of};
+
+use super::Lecture;
+use crate::state::clients_scene::Scene;
+use crate::state::model::Model;
+
+impl Lecture {
+    /// The sentences that take the place of the laboratory's headline, and whether they tell of harm. `None` if the
+    /// lecturer has taken over, or the step only sets the scene. `scene` is the clients' picture, if that is shown.
+    pub(crate) fn headline(
+        &self,
+        model: &Model,
+        scene: Option<&Scene>,
+    ) -> Option<(Vec<Sentence>, bool)> {
+        let step = self
+            .steps
+            .get(self.place)
+            .filter(|_| self.is_followed(model))?;
+        let own = |step: &Cue| (step.sentences(), step.role == StepRole::Harm);
+        if self.is_playing(model) {
+            // A step that plays hides its outcome. An author's last words have announced it.
+            let previous = &self.steps[self.place.saturating_sub(1)];
+            let Some(action) = step.action.as_ref().filter(|_| !previous.is_written()) else {
+                return Some(own(previous)).filter(|(sentences, _)| !sentences.is_empty());
+            };
+            let action = Sentence::of_system(Urgency::Calm, Part::of_text(&sentence(action)));
+            Some((vec![action], false))
+        } else if step.is_written() || step.role == StepRole::Harm {
+            Some(own(step))
+        } else {
+            let sets_scene = step.has_news && step.text.is_empty();
+            (!sets_scene).then(|| (self.told(step, model, scene), false))
+        }
+    }
+
+    /// The words of a step from the story. The lesson of the clients' picture precedes them, and the state follows them.
+    fn told(&self, step: &Cue, model: &Model, scene: Option<&Scene>) -> Vec<Sentence> {
+        let state = match scene {
+            Some(scene) => scene.view.state.clone(),
+            None => state_of(model.player().world()),
+        };
+        let next = self.steps.get(self.place + 1);
+        let ends_action = next.is_none_or(|next| next.action.is_some());
+        let lesson = scene
+            .filter(|_| ends_action)
+            .map(|scene| scene.trail.lesson(&scene.view, scene.cluster.protocol));
+        let lesson = lesson.unwrap_or_default();
+        let subjects = &step.about.endpoints;
+        let is_of_server = matches!(subjects[..], [Endpoint::Server(_)]);
+        let trouble = state.first().filter(|first| {
+            let mut named = first.parts.iter().flat_map(|part| part.about().endpoints);
+            first.urgency < Urgency::Calm && named.any(|end| subjects.contains(&end))
+        });
+        let mut own = step.sentences();
+        if !step.has_news && trouble.is_some() {
+            // The state line tells the action, and what it endangers.
+            own.clear();
+        } else if is_of_server && !lesson.is_empty() && !own.is_empty() {
+            // The lesson tells what a server has done to the clients, and better than that server's row.
+            own.remove(0);
+        } else if is_of_server
+            && ends_action
+            && trouble.is_some_and(|said| said.topic == Topic::Leadership)
+        {
+            // That the cluster now has two leaders matters more than who has voted.
+            own.truncate(1);
+        }
+        [lesson, own, state].concat()
+    }
+}
