@@ -27,7 +27,7 @@ const PINNED: [&str; 9] = [
     "is_told_as_it_was",
     "every_script_is_recorded",
     "a_pinned_seed",
-    "rule_switched_off",
+    "switched_off",
     "without_a_rule",
     "missing_rule",
     "that_is_not_discarded",

@@ -2,6 +2,7 @@
 
 use super::replay::Replay;
 use super::{Player, Position};
+use crate::view::Scope;
 use crate::view::change::Change;
 
 /// How many events before a stretch the replay begins, so that it sees the start of an election that ends in it.
@@ -22,6 +23,8 @@ impl Player {
         let length = last.number().saturating_sub(start.world().event().number());
         let mut replay = Replay::before_event(self, last, length.min(MAX_EVENTS) + BEHIND);
         replay.reach(self, last);
-        Change::between(start.world(), end.world(), &replay.trace)
+        let mut violations = end.view(&Scope::of_log(1, 0)).violations;
+        violations.retain(|violation| violation.event > start.world().event());
+        Change::between(start.world(), end.world(), &replay.trace, &violations)
     }
 }

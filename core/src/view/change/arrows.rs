@@ -8,7 +8,7 @@ use crate::message_kinds::Purpose;
 use crate::raft::{self, CampaignFact, RaftFact, Role, StepDownReason, VoteRefusal};
 use crate::sim::{BodyKind, Death, Fact};
 use crate::view::causes::{Message, Naming, Trigger};
-use crate::zab::{self, ServerState, ZabFact};
+use crate::zab::{self, ElectionEnd, ServerState, ZabFact};
 
 /// More arrows than these tell nothing any more. Each of nine servers can have one to its leader.
 const MAX_ARROWS: usize = 8;
@@ -22,6 +22,8 @@ pub struct Arrow {
     pub way: Way,
     /// Whether the same has been sent in the other direction, too.
     pub is_mutual: bool,
+    /// Whether it was on its way before the stretch, and still is. It has an arrow of its own, since others overtake it.
+    is_late: bool,
     naming: Naming,
 }
 
@@ -52,6 +54,8 @@ pub enum Cargo {
     Commit,
     Rejection,
     Snapshot,
+    /// A part of a snapshot that has arrived without completing it.
+    Chunk,
     /// A server's reply to a client of ZooKeeper.
     Answer,
     /// Any other message that is no routine, and whether it says yes.
@@ -77,7 +81,7 @@ impl Arrow {
             Cargo::Stored => "stored",
             Cargo::Commit => "commit",
             Cargo::Rejection => "rejected",
-            Cargo::Snapshot => "snapshot",
+            Cargo::Snapshot | Cargo::Chunk => "snapshot",
             Cargo::Answer => "answer",
             Cargo::Other(kind, says_yes) => kind.told(says_yes).0,
         };
@@ -116,6 +120,7 @@ impl Arrow {
             _ if subject == Some(Subject::Votes) && !is_of_election => 1,
             // Outside the tally of an election, a lost race for votes is a detail.
             _ if subject != Some(Subject::Votes) && self.way == Way::Arrived && is_of_race => 2,
+            _ if self.is_late && matches!(self.cargo, Cargo::Entries(..)) => 3,
             _ if self.way == Way::Flying && !self.rank(subject).0 => 2,
             _ => 3,
         }
@@ -130,7 +135,7 @@ impl Arrow {
             Cargo::Snapshot => 10,
             Cargo::Other(kind, _) if kind.row().purpose == Purpose::Recovery => 10,
             Cargo::Entries(..) => 8,
-            Cargo::LaterTerm(_) | Cargo::Rejection => 7,
+            Cargo::LaterTerm(_) | Cargo::Rejection | Cargo::Chunk => 7,
             Cargo::Epoch(_) => 6,
             Cargo::Vote(false) | Cargo::Refusal(_) => 5,
             Cargo::Stored | Cargo::Canvass(false) | Cargo::Other(_, false) => 4,
@@ -176,10 +181,12 @@ pub(super) fn pick(stretch: &Stretch<'_>, subject: Option<Subject>) -> Vec<Arrow
 
 /// Adds an arrow unless a more telling one joins the same servers.
 fn add(arrows: &mut Vec<Arrow>, mut arrow: Arrow, subject: Option<Subject>) {
-    let place = (arrows.iter()).position(|old| old.joins(arrow.from, arrow.to));
+    let place = (arrows.iter())
+        .position(|old| old.joins(arrow.from, arrow.to) && old.is_late == arrow.is_late);
     if let Some(place) = place {
         let old = &arrows[place];
-        if old.rank(subject) > arrow.rank(subject) {
+        let weight = |arrow: &Arrow| (arrow.rank(subject), arrow.way == Way::Arrived);
+        if weight(old) > weight(&arrow) {
             return;
         }
         let is_same_way = (old.from, old.way) == (arrow.from, arrow.way);
@@ -206,14 +213,16 @@ fn arrow(stretch: &Stretch<'_>, message: &Message) -> Option<Arrow> {
         // The cross on a crashed server says enough.
         (None, Some((_, Death::DeadServer | Death::ConnectionClosed))) => return None,
         (None, Some((moment, _))) => is_inside(Some(moment)).then_some(Way::Stopped)?,
-        (None, None) => is_inside(message.sender).then_some(Way::Flying)?,
+        (None, None) => Way::Flying,
     };
+    let is_late = way == Way::Flying && !is_inside(message.sender);
     Some(Arrow {
         from: message.from,
         to: message.to,
         cargo: cargo(stretch, message)?,
         way,
         is_mutual: false,
+        is_late,
         naming: stretch.trace.naming,
     })
 }
@@ -249,7 +258,10 @@ fn cargo(stretch: &Stretch<'_>, message: &Message) -> Option<Cargo> {
         .then_some(Cargo::Other(message.kind, message.says_yes));
     match message.kind {
         // The messages of a small system have no entries, and each tells its part by its name.
-        kind if kind.protocol().is_some_and(|own| own.system().is_some()) => other,
+        kind if kind.protocol().is_some_and(|own| own.system().is_some()) => {
+            // A repeat that its receiver ignores has decided nothing.
+            other.filter(|_| row.is_reply || handled.is_none_or(|moment| !moment.facts.is_empty()))
+        }
         BodyKind::Raft(kind @ (Raft::RequestVote | Raft::PreVote)) => {
             Some(Cargo::Canvass(kind == Raft::PreVote))
         }
@@ -261,6 +273,9 @@ fn cargo(stretch: &Stretch<'_>, message: &Message) -> Option<Cargo> {
             Some(Cargo::Refusal(reason))
         }
         BodyKind::Frame(_) if row.is_reply && !is_routine => Some(Cargo::Answer),
+        BodyKind::Raft(Raft::InstallSnapshot) if handled.is_some() && !has(FactKind::Recovery) => {
+            Some(Cargo::Chunk)
+        }
         BodyKind::Raft(Raft::InstallSnapshot) => Some(Cargo::Snapshot),
         BodyKind::Raft(Raft::AppendEntriesReply) if !message.says_yes => Some(Cargo::Rejection),
         BodyKind::Zab(Zab::AckEpoch) if handled.is_none() => other,
@@ -337,9 +352,12 @@ fn carried(naming: Naming, message: &Message) -> Option<Cargo> {
 /// Zab's voters tell everybody each change of their mind, so only the votes that have elected a leader get an arrow.
 fn zab_votes(stretch: &Stretch<'_>) -> Vec<Arrow> {
     let winner = stretch.facts().rev().find_map(|fact| match fact {
-        Fact::Zab(ZabFact::ElectionEnded { vote, state, .. }) if *state == ServerState::Leading => {
-            Some(vote.leader)
-        }
+        Fact::Zab(ZabFact::ElectionEnded {
+            vote,
+            state: ServerState::Leading,
+            how: ElectionEnd::Agreement,
+            ..
+        }) => Some(vote.leader),
         _ => None,
     });
     let earlier = stretch.trace.moments.iter().rev();
@@ -355,6 +373,7 @@ fn zab_votes(stretch: &Stretch<'_>) -> Vec<Arrow> {
             cargo: Cargo::Vote(false),
             way: Way::Arrived,
             is_mutual: false,
+            is_late: false,
             naming: Naming::Zxid,
         })
     };

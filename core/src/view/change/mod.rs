@@ -1,14 +1,15 @@
 //! What a stretch of a run has changed on the servers, and the messages that decided it. The ring and the logs draw it
 //! while a step rests.
 //!
-//! `logs` compares the logs at both ends of the stretch, `arrows` picks the messages from the record of causes, and
-//! `tally` lists the votes, epochs or members if those are what has changed.
+//! `logs` compares the logs at both ends of the stretch, `arrows` picks the messages from the record of causes,
+//! `turns` says what has happened to each server, and `tally` lists the votes, epochs or members that have changed.
 
 mod arrows;
 mod logs;
 mod tally;
 #[cfg(test)]
 mod tests;
+mod turns;
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -16,14 +17,14 @@ use std::sync::Arc;
 pub use self::arrows::{Arrow, Cargo, Way};
 pub use self::logs::{Deleted, LogChange};
 pub use self::tally::{Chip, ChipState, Subject, Tally, TallyRow};
+pub use self::turns::Turn;
 use super::causes::{Moment, Trace};
 use super::marks::Logs;
-use super::{Scope, ServerView, View};
+use super::{Scope, ServerView, View, ViolationView};
 use crate::gist::FactKind;
 use crate::ids::ServerId;
 use crate::raft::{AppendRefusal, RaftFact, VoteRefusal};
-use crate::server::ServerRole;
-use crate::sim::{Fact, World, WorldFact};
+use crate::sim::{Fact, World};
 
 /// How many places at the end of the logs are compared. No picture shows more.
 const PLACES: u64 = 64;
@@ -41,59 +42,6 @@ pub struct Change {
     pub healed: Vec<(ServerId, ServerId)>,
     /// Votes and epochs have a tally only if the logs have no part in what has happened, beyond a new leader's no-op.
     pub tally: Option<Tally>,
-}
-
-/// What has happened to a server. The ring alone shows only the state that follows.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Turn {
-    Crashed,
-    Restarted,
-    Added,
-    Paused,
-    Resumed,
-    Campaigned,
-    Elected,
-    SteppedDown,
-}
-
-impl Turn {
-    fn of(stretch: &Stretch<'_>, before: Option<&ServerView>, after: &ServerView) -> Option<Self> {
-        let Some(before) = before else {
-            return Some(Self::Added);
-        };
-        let has_restarted = stretch.facts().any(
-            |fact| matches!(fact, Fact::World(WorldFact::Restarted { server }) if *server == after.id),
-        );
-        let has_same_term = before.term == after.term;
-        let role = after.running_role();
-        let seeks_leader = matches!(role, Some(ServerRole::Candidate | ServerRole::Looking));
-        match (before.up, after.up) {
-            (true, false) => Some(Self::Crashed),
-            _ if after.leads() && !(before.leads() && has_same_term) => Some(Self::Elected),
-            (_, true) if has_restarted || !before.up => Some(Self::Restarted),
-            _ if before.leads() && !after.leads() => Some(Self::SteppedDown),
-            _ if after.paused && !before.paused => Some(Self::Paused),
-            _ if before.paused && !after.paused => Some(Self::Resumed),
-            _ if seeks_leader && !(role == before.running_role() && has_same_term) => {
-                Some(Self::Campaigned)
-            }
-            _ => None,
-        }
-    }
-
-    /// The words beside the server.
-    pub const fn label(self) -> &'static str {
-        match self {
-            Self::Crashed => "crashes",
-            Self::Restarted => "restarts",
-            Self::Added => "starts",
-            Self::Paused => "pauses",
-            Self::Resumed => "resumes",
-            Self::Campaigned => "new election",
-            Self::Elected => "new leader",
-            Self::SteppedDown => "steps down",
-        }
-    }
 }
 
 /// The moments of a trace that lie in the stretch. The trace begins earlier, where the first messages were sent.
@@ -131,8 +79,13 @@ fn facts_of(moment: &Moment) -> impl DoubleEndedIterator<Item = &Fact> {
 }
 
 impl Change {
-    /// Compares two worlds of one run. `trace` ends at `end`.
-    pub(crate) fn between(start: &World, end: &World, trace: &Trace) -> Self {
+    /// Compares two worlds of one run. `trace` ends at `end`, and `violations` lie between the two.
+    pub(crate) fn between(
+        start: &World,
+        end: &World,
+        trace: &Trace,
+        violations: &[ViolationView],
+    ) -> Self {
         let first = trace
             .moments
             .partition_point(|moment| moment.event <= start.event());
@@ -147,8 +100,15 @@ impl Change {
         let tally = Tally::of(&stretch, before, after)
             .filter(|tally| !concerns_logs || !tally.replaces_logs());
         let subject = tally.as_ref().map(|tally| tally.subject);
+        // Logs that differ decide who can win, and what the winner will have to repair.
+        let tally = tally.filter(|tally| tally.subject != Subject::Votes || end_alike(before));
         let turn = |server: &ServerView| {
-            let turn = Turn::of(&stretch, before.servers.get(server.id.position()), server)?;
+            let turn = Turn::of(
+                &stretch,
+                violations,
+                before.servers.get(server.id.position()),
+                server,
+            )?;
             Some((server.id, turn))
         };
         let arrows = arrows::pick(&stretch, subject);
@@ -212,6 +172,13 @@ fn ends_of_logs(world: &World) -> Logs<'_> {
         super::logs::grid::add(&mut logs.view, world, None);
     }
     logs
+}
+
+/// Whether all logs end with the same entry.
+fn end_alike(view: &View) -> bool {
+    let end = |server: &ServerView| (server.last, server.log.last().map(|entry| entry.term));
+    let mut pairs = view.servers.windows(2);
+    pairs.all(|pair| end(&pair[0]) == end(&pair[1]))
 }
 
 fn healed(before: &View, after: &View) -> Vec<(ServerId, ServerId)> {

@@ -74,9 +74,15 @@ impl Tally {
     }
 
     pub(super) fn of(stretch: &Stretch<'_>, before: &View, after: &View) -> Option<Self> {
-        if let Some(members) = members(before, after) {
-            return Some(members);
+        let members = members(before, after);
+        // Once the leader has changed the members, the others only learn of that, and an election is the greater news.
+        match members {
+            Some((members, true)) => Some(members),
+            _ => Self::of_election(stretch, before, after).or(members.map(|(members, _)| members)),
         }
+    }
+
+    fn of_election(stretch: &Stretch<'_>, before: &View, after: &View) -> Option<Self> {
         if !(cfg!(feature = "zab") && after.protocol.traits().zxids) {
             return raft_votes(stretch, after);
         }
@@ -183,7 +189,8 @@ fn needed(view: &View, candidate: ServerId) -> usize {
 
 fn votes(title: String, rows: Vec<(ServerId, Vec<Chip>)>, after: &View) -> Option<Tally> {
     let first = after.servers.get(rows.first()?.0.position())?;
-    let voters = &first.configuration.voters;
+    // A single voter has no election to speak of.
+    let voters = Some(&first.configuration.voters).filter(|voters| voters.len() > 1)?;
     let down: Vec<_> = (after.servers.iter())
         .filter(|server| !server.up && voters.contains(&server.id))
         .map(|server| server.id)
@@ -273,8 +280,8 @@ impl Members {
     }
 }
 
-/// The members as one server knows them, if they have changed there. The leader's view comes first.
-fn members(before: &View, after: &View) -> Option<Tally> {
+/// The members as one server knows them, if they have changed there. The leader's view comes first, and the flag marks it.
+fn members(before: &View, after: &View) -> Option<(Tally, bool)> {
     let mut changed = after.servers.iter().filter_map(|server| {
         // A new server's first list of members is only its way to find the others.
         let earlier = before.servers.get(server.id.position());
@@ -318,12 +325,13 @@ fn members(before: &View, after: &View) -> Option<Tally> {
             chips: (learners.map(|member| Chip::new(member, 0, ChipState::Open))).collect(),
         });
     }
-    Some(Tally {
+    let tally = Tally {
         subject: Subject::Members,
         title: format!("Members, as known to {}", listed(&informed)),
         heads: &[],
         rows,
         majority: None,
         note: String::new(),
-    })
+    };
+    Some((tally, server.leads()))
 }

@@ -282,7 +282,8 @@ fn snapshot(view: &View, server: &ServerView, sheet: &Sheet, stop: Option<u64>) 
 /// How much has come of the snapshot that a leader is sending.
 fn on_its_way(server: &ServerView, sheet: &Sheet) -> Option<Html> {
     let partial = server.snapshot.partial?;
-    let (left, wide) = sheet.span(server.snapshot.base + 1, partial.index)?;
+    // The log stays until the snapshot is complete, and late entries may make the snapshot needless.
+    let (left, wide) = sheet.span(server.last.max(server.snapshot.base) + 1, partial.index)?;
     let percent = 100 * partial.stored / partial.bytes.max(1);
     // Under Zab it comes in one piece.
     let says = match server.zab {

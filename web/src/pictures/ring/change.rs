@@ -73,7 +73,7 @@ pub(super) fn notes(view: &View, layout: &Layout) -> Html {
     let turns = change.turns.iter().zip(&placed.turns);
     let turns = turns.map(|((server, turn), label)| {
         let tone = match turn {
-            Turn::Crashed | Turn::Paused => "turn bad",
+            Turn::Violation | Turn::Crashed | Turn::Paused | Turn::Wiped => "turn bad",
             _ => "turn",
         };
         html! { <g data-turn={server.to_string()}>{ note(tone, label) }</g> }

@@ -66,7 +66,14 @@ impl Face {
     /// What is drawn of `server`.
     pub(crate) fn of(view: &View, server: &ServerView, layout: &Layout) -> Self {
         // Its own answer is the server itself: it stands on no rim.
-        let answers = answers(&view.labels, server);
+        let mut answers = answers(&view.labels, server);
+        // Beside a step's "wins the election", the count of a Zab leader's next phase would read as missing votes.
+        if super::change::of_step(view).is_some()
+            && server.has_role(ServerRole::Leader)
+            && !server.leads()
+        {
+            answers.clear();
+        }
         let others = answers.iter().filter(|(voter, _)| *voter != server.id);
         let placed = others.filter_map(|(voter, answer)| {
             Some((*voter, layout.bearing(server.id, *voter)?, *answer))

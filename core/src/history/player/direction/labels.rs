@@ -4,6 +4,9 @@ use crate::history::Timed;
 use crate::script::{ClientAction, Command};
 use crate::view::imperative_of;
 
+/// Two announcements with more letters would not fit on a button.
+const MAX_LETTERS: usize = 46;
+
 /// Whether a command only starts a client, which is no lesson of its own.
 pub(super) const fn is_set_up(timed: &Timed) -> bool {
     matches!(
@@ -28,7 +31,9 @@ pub(super) fn label(commands: &[Timed]) -> Option<String> {
     let first = wishes.next()?;
     Some(match (wishes.next(), wishes.next()) {
         (None, _) => first,
-        (Some(second), None) => format!("{first}, then {second}"),
+        (Some(second), None) if first != second && first.len() + second.len() <= MAX_LETTERS => {
+            format!("{first}, then {second}")
+        }
         _ => format!("{first}, and more"),
     })
 }

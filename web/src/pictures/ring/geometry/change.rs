@@ -68,7 +68,13 @@ impl Layout {
         let indoors = |shape| if self.is_indoors(shape) { 80.0 } else { 0.0 };
         for (server, turn) in &change.turns {
             let centre = self.place((*server).into()).unwrap_or(self.centre);
-            let note = beside(&mut steps, turn.label(), centre, self.clearance(), &indoors);
+            let note = beside(
+                &mut steps,
+                &turn.label(),
+                centre,
+                self.clearance(),
+                &indoors,
+            );
             placed.turns.push(note);
         }
         let links = change.healed.iter();

@@ -1,0 +1,103 @@
+//! What has happened to each server. The ring alone shows only the state that follows.
+
+use super::Stretch;
+use crate::ids::ServerId;
+use crate::raft::{CampaignFact, RaftFact, SnapshotFact};
+use crate::server::ServerRole;
+use crate::sim::{Fact, WorldFact};
+use crate::view::{ServerView, ViolationView};
+use crate::zab::ZabFact;
+
+/// The most important thing that has happened to a server.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Turn {
+    /// An invariant names it as a witness.
+    Violation,
+    Crashed,
+    Restarted,
+    Added,
+    Paused,
+    Resumed,
+    Campaigned,
+    Elected,
+    SteppedDown,
+    Wiped,
+    TookSnapshot,
+    Forgot(ServerId),
+    Ignored(ServerId),
+}
+
+impl Turn {
+    /// `violations` are those of the stretch.
+    pub(super) fn of(
+        stretch: &Stretch<'_>,
+        violations: &[ViolationView],
+        before: Option<&ServerView>,
+        after: &ServerView,
+    ) -> Option<Self> {
+        let mut witnesses = violations.iter().flat_map(|violation| &violation.facts);
+        if witnesses.any(|(witness, _)| *witness == after.id) {
+            return Some(Self::Violation);
+        }
+        let Some(before) = before else {
+            return Some(Self::Added);
+        };
+        let told = Self::of_facts(stretch, after.id);
+        let has_same_term = before.term == after.term;
+        let role = after.running_role();
+        let seeks_leader = matches!(role, Some(ServerRole::Candidate | ServerRole::Looking));
+        match (before.up, after.up) {
+            _ if told == Some(Self::Wiped) => told,
+            (true, false) => Some(Self::Crashed),
+            _ if after.leads() && !(before.leads() && has_same_term) => Some(Self::Elected),
+            (_, true) if told == Some(Self::Restarted) || !before.up => Some(Self::Restarted),
+            _ if before.leads() && !after.leads() => Some(Self::SteppedDown),
+            _ if after.paused && !before.paused => Some(Self::Paused),
+            _ if before.paused && !after.paused => Some(Self::Resumed),
+            _ if seeks_leader && !(role == before.running_role() && has_same_term) => {
+                Some(Self::Campaigned)
+            }
+            _ => told.filter(|_| after.up),
+        }
+    }
+
+    /// The latest turn that leaves no trace in a server's role.
+    fn of_facts(stretch: &Stretch<'_>, id: ServerId) -> Option<Self> {
+        let moments = &stretch.trace.moments[stretch.moments.clone()];
+        let mut records = moments.iter().flat_map(|moment| &moment.facts).rev();
+        records.find_map(|(record, _)| match record.fact {
+            Fact::World(WorldFact::Restarted { server }) if server == id => Some(Self::Restarted),
+            Fact::World(WorldFact::Wiped { server }) if server == id => Some(Self::Wiped),
+            _ if record.who != Some(id.into()) => None,
+            Fact::Raft(RaftFact::Campaign(CampaignFact::ForgotLeader { leader })) => {
+                Some(Self::Forgot(leader))
+            }
+            Fact::Raft(RaftFact::Campaign(CampaignFact::Ignored { candidate, .. })) => {
+                Some(Self::Ignored(candidate))
+            }
+            Fact::Raft(RaftFact::Snapshot(SnapshotFact::Taken { .. }))
+            | Fact::Zab(ZabFact::SnapshotTaken { .. }) => Some(Self::TookSnapshot),
+            _ => None,
+        })
+    }
+
+    /// The words beside the server.
+    pub fn label(self) -> String {
+        let words = match self {
+            Self::Forgot(leader) => return format!("forgets {leader}"),
+            Self::Ignored(candidate) => return format!("ignores {candidate}"),
+            Self::Violation => "violation",
+            Self::Crashed => "crashes",
+            Self::Restarted => "restarts",
+            Self::Added => "starts",
+            Self::Paused => "pauses",
+            Self::Resumed => "resumes",
+            Self::Campaigned => "new election",
+            Self::Elected => "new leader",
+            Self::SteppedDown => "steps down",
+            Self::Wiped => "loses its disk",
+            Self::TookSnapshot => "takes a snapshot",
+        };
+        words.to_owned()
+    }
+}
