@@ -3,6 +3,7 @@
 use anyhow::Result;
 use std::path::PathBuf;
 use std::process::Stdio;
+use xtask::processor;
 use xtask::shell::{build_pictures, command, root, run};
 use xtask::tools::{self, BOTH, FIGURE, FULL, SERVE, TRACE, WORKSHOP, compile, linked};
 
@@ -80,7 +81,7 @@ fn debug(what: &str) -> Result<()> {
     let mut building = tool("build").arg("--quiet").stderr(Stdio::null()).spawn()?;
     let compiled = run(compile(&[FULL, WORKSHOP, TRACE]).args(["--profile", SERVE]));
     // If that build has failed, `cargo run` tries again and says why.
-    building.wait()?;
+    processor::wait(&mut building)?;
     compiled?;
     run(tool("run").args(["--", what]))
 }

@@ -3,6 +3,7 @@
 use anyhow::{Context, Result, ensure};
 use std::fs;
 use std::path::{Path, PathBuf};
+use xtask::processor;
 use xtask::shell::{command, root, run};
 
 /// The files that are older than these checks.
@@ -42,7 +43,7 @@ fn check_types(tools: &Path, sources: &[String]) -> Result<()> {
     ]);
     tsc.arg("--baseUrl").arg(tools.join("node_modules"));
     println!("  $ tsc {}", sources.join(" "));
-    let output = tsc.args(sources).output().context("cannot start node")?;
+    let output = processor::output(tsc.args(sources)).context("cannot start node")?;
     ensure!(
         output.stderr.is_empty(),
         "{}",

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
+use xtask::processor;
 use xtask::shell::{command, find, run};
 
 /// The last release.
@@ -44,7 +45,7 @@ pub(crate) fn check() -> Result<()> {
         "--color",
         "never",
     ]);
-    let output = cargo.output().context("cannot start cargo")?;
+    let output = processor::output(&mut cargo).context("cannot start cargo")?;
     let [report, log] =
         [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));
     print!("{log}");

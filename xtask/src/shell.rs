@@ -1,5 +1,6 @@
 //! Running other programs, and saying so.
 
+use crate::processor;
 use anyhow::{Context, Result, bail};
 use std::env;
 use std::ffi::OsString;
@@ -90,9 +91,10 @@ pub fn build_pictures() -> Command {
 pub fn run(command: &mut Command) -> Result<()> {
     announce(command);
     let program = command.get_program().display().to_string();
-    let status = command
-        .status()
+    let mut child = command
+        .spawn()
         .with_context(|| format!("cannot start {program}"))?;
+    let status = processor::wait(&mut child)?;
     if !status.success() {
         bail!("{program}: {status}");
     }
@@ -115,7 +117,7 @@ pub fn run_and_read(command: &mut Command, mut line: impl FnMut(&str)) -> Result
         shown.write_all(b"\n")?;
         line(&String::from_utf8_lossy(&text));
     }
-    let status = child.wait()?;
+    let status = processor::wait(&mut child)?;
     if !status.success() {
         bail!("{program}: {status}");
     }
@@ -124,7 +126,7 @@ pub fn run_and_read(command: &mut Command, mut line: impl FnMut(&str)) -> Result
 
 /// What a command prints, or nothing if it cannot be run or fails.
 pub fn read(command: &mut Command) -> Option<String> {
-    let output = command.stderr(Stdio::null()).output().ok()?;
+    let output = processor::output(command).ok()?;
     let succeeded = output.status.success();
     succeeded.then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }

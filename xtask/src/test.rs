@@ -13,6 +13,7 @@ use std::env::consts::EXE_SUFFIX;
 use std::process::Command;
 use std::thread;
 use std::time::Instant;
+use xtask::processor;
 use xtask::shell::{EVERYTHING, FEATURES, command, find, read, root, run, run_and_read, target};
 use xtask::tools::{self, WASM_TARGET};
 
@@ -303,12 +304,12 @@ impl Step {
         let lacks_page = earlier
             .iter()
             .any(|outcome| !outcome.passed && self.needs(outcome.name));
-        let result = match self.check {
+        let (result, processor_time) = processor::measure(|| match self.check {
             _ if lacks_page => Err(anyhow!("the page for these tests was not built")),
             Check::Call(check) => check(&mut tests),
             Check::Native => native(chosen, &mut tests),
             Check::Search(search) => search.run(&mut tests),
-        };
+        });
         if let Err(error) = &result {
             println!("  {error:#}");
         }
@@ -316,6 +317,7 @@ impl Step {
             name: self.name,
             passed: result.is_ok(),
             time: start.elapsed(),
+            processor_time,
             tests,
         };
         println!("== {outcome}");
@@ -389,9 +391,15 @@ fn native(chosen: &[Step], tests: &mut Tests) -> Result<()> {
             let selections = std::mem::take(&mut later);
             // The later steps wait for Cargo's lock, and report what does not compile.
             thread::spawn(move || {
-                for (_, selection) in selections {
+                for (name, selection) in selections {
                     let mut cargo = command("cargo", &["test", "--locked", "--no-run"]);
-                    read(cargo.args(EVERYTHING).args(selection));
+                    cargo.args(EVERYTHING).args(selection);
+                    if let (_, Some(time)) = processor::measure(|| read(&mut cargo)) {
+                        let seconds = time.as_secs_f64();
+                        println!(
+                            "== compiling {name} in advance: {seconds:.1} s of processor time"
+                        );
+                    }
                 }
             });
         }

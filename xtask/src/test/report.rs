@@ -9,6 +9,8 @@ pub(super) struct Outcome {
     pub(super) name: &'static str,
     pub(super) passed: bool,
     pub(super) time: Duration,
+    /// The time of the step's own child processes, on systems that report it.
+    pub(super) processor_time: Option<Duration>,
     pub(super) tests: Tests,
 }
 
@@ -17,6 +19,9 @@ impl fmt::Display for Outcome {
         let word = if self.passed { "passed" } else { "FAILED" };
         let seconds = self.time.as_secs_f64();
         write!(f, "{:<23} {word} in {seconds:>6.1} s", self.name)?;
+        if let Some(time) = self.processor_time {
+            write!(f, ", processor {:>6.1} s", time.as_secs_f64())?;
+        }
         if self.tests != Tests::default() {
             write!(f, "  {}", self.tests)?;
         }
