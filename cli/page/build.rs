@@ -7,7 +7,7 @@ use std::{env, io};
 const TARGET: &str = "wasm32-unknown-unknown";
 
 /// The files and folders of the workspace from which the page is made.
-const SOURCES: &str = "Cargo.lock Cargo.toml THIRD-PARTY-NOTICES.txt cli/site core course docs scenarios static trace web xtask";
+const SOURCES: &str = "CHANGELOG.md Cargo.lock Cargo.toml THIRD-PARTY-NOTICES.txt cli/site cli/src/commands core course docs scenarios static trace web xtask";
 
 fn main() -> ExitCode {
     println!("cargo::rerun-if-changed=build.rs");

@@ -1,5 +1,5 @@
 //! Items that programs written for the release 709ade7 use. Each is a thin layer over its successor, and
-//! `docs/reference/upgrade-steps.md` lists the items that cannot be kept.
+//! `CHANGELOG.md` lists the items that cannot be kept.
 
 use crate::ids::ServerId;
 use crate::machine::{Known, Protocol};

@@ -1,4 +1,4 @@
-//! The manual in the built site, and the README's figure.
+//! The manual in the built site, and its first example of embedding.
 
 use quorumscope_tests::browser::{Browser, Site, workspace};
 
@@ -20,8 +20,8 @@ fn the_search_of_the_manual_leads_to_a_live_figure_also_from_a_disk() {
 }
 
 #[test]
-fn the_figure_of_the_readme_runs_from_a_disk_and_its_link_crashes_the_leader() {
-    let (_, example) = include_str!("../../README.md")
+fn the_first_figure_of_the_manual_runs_from_a_disk_and_its_link_crashes_the_leader() {
+    let (_, example) = include_str!("../../docs/reference/embedding.md")
         .split_once("```html\n")
         .unwrap();
     let (example, _) = example.split_once("```").unwrap();

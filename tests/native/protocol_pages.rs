@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use quorumscope_core::check::{Monitor, lost_without};
+use quorumscope_core::check::Monitor;
 use quorumscope_core::explain::RuleInfo;
 use quorumscope_core::server::Protocol;
 use quorumscope_core::{paxos, raft, zab, zookeeper};
@@ -24,10 +24,11 @@ const TEXTS: [&str; 6] = [
     include_str!("../index/chubby.md"),
 ];
 
-const PAGES: [(&str, &[RuleInfo]); 3] = [
-    (RAFT, raft::Rules::list()),
-    (ZAB, zab::Rules::list()),
-    (SERVICE, zookeeper::Rules::list()),
+const RULES: [&[RuleInfo]; 4] = [
+    raft::Rules::list(),
+    zab::Rules::list(),
+    zookeeper::Rules::list(),
+    paxos::Rules::list(),
 ];
 
 fn root() -> PathBuf {
@@ -72,7 +73,7 @@ fn every_name_in_snake_case_is_a_test_a_rule_or_an_invariant() {
     for folder in ["tests/native", "tests/exhaustive", "tests/browser"] {
         tests.extend(tests_in(&root().join(folder)));
     }
-    let rules = (PAGES.iter().flat_map(|(_, rules)| *rules)).chain(paxos::Rules::list());
+    let rules = RULES.into_iter().flatten();
     let known: BTreeSet<_> = (tests.iter().map(String::as_str))
         .chain(rules.map(|rule| rule.name))
         .chain(Monitor::every_property().map(|(property, _)| property.name))
@@ -115,20 +116,6 @@ fn every_script_and_file_that_is_named_exists() {
     assert!(!paths.is_empty());
     paths.retain(|path| !root().join(path).exists());
     assert_eq!(paths, [""; 0]);
-}
-
-#[test]
-fn every_rule_has_a_row_with_its_invariants_and_its_source() {
-    for (page, rules) in PAGES {
-        for RuleInfo { name, text, source } in rules {
-            let lost = match lost_without(name) {
-                [] => "none".to_owned(),
-                lost => format!("`{}`", lost.join("`, `")),
-            };
-            let row = format!("\n| `{name}` | {lost} | {text} ({source}) |");
-            assert!(page.contains(&row), "the page needs:{row}");
-        }
-    }
 }
 
 #[test]

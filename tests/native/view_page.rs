@@ -1,11 +1,35 @@
-//! The tables of `docs/reference/view.md` list exactly the fields of the view's JSON.
+//! The types of `view.d.ts`, from which the manual makes its tables, declare exactly the fields of the view's JSON.
 
 use std::collections::BTreeSet;
 
 use quorumscope_core::history::Player;
 use serde_json::Value;
 
-const PAGE: &str = include_str!("../../docs/reference/view.md");
+const DECLARATIONS: &str = include_str!("../../xtask/page/src/view.d.ts");
+
+/// Each type, with a JSON pointer to a value of that type.
+const TYPES: [(&str, &str); 10] = [
+    ("View", ""),
+    ("Server", "/servers/0"),
+    ("Zab", "/servers/0/zab"),
+    ("Client", "/clients/0"),
+    ("Message", "/messages/0"),
+    ("Link", "/links/0"),
+    ("Znode", "/znodes/0"),
+    ("FileServer", "/file_server"),
+    ("Scene", "/scene"),
+    ("Sentence", "/state/0"),
+];
+
+fn declared_fields(name: &str) -> BTreeSet<&'static str> {
+    let opening = format!("export type {name} = {{");
+    let lines = DECLARATIONS.lines().skip_while(|line| *line != opening);
+    let lines = lines.take_while(|line| *line != "};");
+    lines
+        .filter(|line| line.ends_with(';'))
+        .filter_map(|line| line.trim().split(['?', ':']).next())
+        .collect()
+}
 
 /// A view with a client, a znode and a message in flight.
 fn service_view(protocol: &str) -> Value {
@@ -22,7 +46,7 @@ fn service_view(protocol: &str) -> Value {
 }
 
 #[test]
-fn the_tables_list_every_field_of_the_view_and_no_other() {
+fn the_types_declare_every_field_of_the_view_and_no_other() {
     let at_start =
         |header| serde_json::to_value(Player::open(header).unwrap().whole_view()).unwrap();
     let mut liar = Player::open("").unwrap();
@@ -37,22 +61,15 @@ fn the_tables_list_every_field_of_the_view_and_no_other() {
         at_start("set file-server on"),
         serde_json::to_value(liar.whole_view()).unwrap(),
     ];
-    // A heading is the path of what its table describes, such as `servers[].zab`. The first table is about the root.
-    let tables: Vec<_> = PAGE.split("\n## ").collect();
-    assert!(tables.len() > 5, "{} tables", tables.len());
-    for table in tables {
-        let heading = table.lines().next().unwrap();
-        let path = heading.split('`').nth(1).unwrap_or("").replace("[]", ".0");
-        let segments = path.split_terminator('.');
-        let pointer = segments.fold(String::new(), |pointer, it| pointer + "/" + it);
+    for (name, pointer) in TYPES {
         let actual: BTreeSet<_> = (views.iter())
-            .filter_map(|view| view.pointer(&pointer)?.as_object())
+            .filter_map(|view| view.pointer(pointer)?.as_object())
             .flat_map(|object| object.keys().map(String::as_str))
             .collect();
-        let listed: BTreeSet<_> = (table.lines())
-            .filter_map(|row| row.strip_prefix("| ")?.split_once(" | "))
-            .flat_map(|(fields, _)| fields.split('`').skip(1).step_by(2))
-            .collect();
-        assert_eq!(listed, actual, "{heading}");
+        assert!(!actual.is_empty(), "{name}");
+        let mut declared = declared_fields(name);
+        // Only a recording of another release has this field.
+        declared.remove("diverged");
+        assert_eq!(declared, actual, "{name}");
     }
 }

@@ -15,8 +15,3 @@ pub mod shared;
 #[cfg(doctest)]
 #[doc = include_str!("../../docs/guide/library.md")]
 struct LibraryGuide;
-
-/// Runs the README's test in Rust. `native/readme.rs` and `browser/manual.rs` run its other examples.
-#[cfg(doctest)]
-#[doc = include_str!("../../README.md")]
-struct Readme;

@@ -1,5 +1,12 @@
 //! The manual: the pages that `docs/README.md` lists, side by side in the folder `manual/` of the site.
 
+mod generated;
+mod language;
+mod members;
+mod options;
+mod rules;
+mod tokens;
+
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -34,7 +41,7 @@ pub fn manual(folder: &Path) -> Result<Files> {
     let pages = pages(folder)?;
     let (mut files, mut entries) = (Files::new(), Vec::new());
     for page in &pages {
-        let text = fs::read_to_string(&page.file)?;
+        let text = generated::page(&page.file)?;
         let mut events = adapt(markdown::events(&text, ""), page, &pages, &mut files)?;
         markdown::name_headings(&mut events, &["contents"]);
         let title = own::title(&events);
@@ -104,7 +111,7 @@ fn pages(folder: &Path) -> Result<Vec<Page>> {
                 pages.push(Page {
                     file: file
                         .with_context(|| format!("{INDEX} of the manual lists {dest_url}"))?,
-                    address: format!("{}.html", stem.unwrap_or_default().display()),
+                    address: format!("{}.html", stem.unwrap_or_default().display()).to_lowercase(),
                     part: part.clone(),
                     name: own::title(links.next().unwrap_or_default()),
                 });
@@ -184,8 +191,8 @@ mod tests {
         let parts = fs::read_dir(folder)
             .unwrap()
             .filter_map(|part| part.unwrap().path().read_dir().ok());
-        // Each file in the folders is a page or an image. The index and the search add two.
-        assert_eq!(files.len(), parts.flatten().count() + 2);
+        // Each file in the folders is a page or an image. The index, the changelog and the search add three.
+        assert_eq!(files.len(), parts.flatten().count() + 3);
         let text = |name: &str| String::from_utf8_lossy(&files[name]);
         for name in files.keys() {
             for rest in text(name).split("<a href=\"").skip(1) {

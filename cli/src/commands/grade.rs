@@ -20,27 +20,40 @@ pub(crate) struct Grade {
     /// The links: a list, CSV or HTML, or a folder or zip archive with a file for each student; - is the standard input.
     file: String,
     /// Your course folder, for links to its assignments.
+    ///
+    /// The column `examination` is then `assignment`, and the table ends with the report on the questions.
     #[arg(long, value_name = "FOLDER")]
     course: Option<PathBuf>,
-    /// The assignment that is graded. A link to any other assignment gets no score. Without this option, it gets a note.
+    /// The assignment that is graded. A link to any other assignment gets no score, and makes the exit code 2.
+    ///
+    /// Without this option, the paper of most links is taken, and each other link gets a note.
     #[arg(long, value_name = "NAME")]
     assignment: Option<String>,
     /// Confirm that the choices marked `right` or `wrong` are still in the order in which you published them.
     #[arg(long, requires = "course")]
     same_order: bool,
-    /// Print how the class did in each question, instead of each student's result.
+    /// Print how the class did in each question, instead of each student's result. A repeated link counts once.
     #[arg(long, conflicts_with = "keep_columns")]
     questions: bool,
     /// Print the results as CSV.
     #[arg(long)]
     csv: bool,
     /// Print every row of the input as CSV, with the results in further columns.
+    ///
+    /// These columns are `line`, `name in link`, `examination`, `right`, `wrong` and `note`. The output has the input's
+    /// delimiter, and is UTF-8, with a byte-order mark unless it is ASCII. A row without a result stays, with the reason in
+    /// `note`. A cell that looks like a formula gets a leading `'`.
     #[arg(long)]
     keep_columns: bool,
     /// Print every row of the input as CSV, with the score in the column of this heading, such as Moodle's Grade.
+    ///
+    /// The score is the number of right answers. The CSV is written as for --keep-columns, but has no further columns. The
+    /// cell stays as it is, and the exit code is 2, if a row has no score, a link to another paper, links with different
+    /// results, or more cells than the header.
     #[arg(long, value_name = "HEADING", conflicts_with_all = ["questions", "keep_columns"])]
     score_column: Option<String>,
-    /// The line of the header row, or 0 if there is none. Without this option, the header is detected.
+    /// The line of the header row, or 0 if there is none. Without this option, the header is detected by headings
+    /// such as Name and Link.
     #[arg(long, value_name = "LINE")]
     header: Option<usize>,
 }

@@ -355,7 +355,6 @@ fn each_page_names_all_words_of_its_system() {
         let spec = Protocol::Of(system).spec();
         let signatures = [spec.operations, spec.conditions, spec.client_conditions].concat();
         let names = (signatures.iter().map(|it| it.name))
-            .chain(system.rules().iter().map(|it| it.name))
             .chain(Monitor::properties(system.into()).map(|it| it.name));
         let code: Vec<_> = page
             .split('`')

@@ -10,6 +10,7 @@ mod homework;
 mod laboratory;
 mod lecture;
 mod lecturers;
+mod manual;
 mod notes;
 #[cfg(unix)]
 mod open_files;

@@ -2,6 +2,33 @@
 //!
 //! A [`Program`] is pure. It gets one [`Input`] at a time and says through its [`Turn`] what is to be done. The
 //! world gives it a disk, timers and a network that may lose, double and reorder messages.
+//!
+//! # Beyond the tutorial
+//!
+//! `docs/development/your-own-system.md` builds a token ring. `core/src/systems/two_phase_commit` shows what most systems add:
+//!
+//! - **Questions and answers.** A row of the table of messages begins with `asks` or `answers`. An answer that can be yes or no
+//!   has a second sentence, after `or`, and `Speech::says_yes` tells which one it is. `core/src/base/message_kinds.rs` lists
+//!   the colours (`Family`) and the reasons for sending (`Purpose`).
+//! - **Servers with different jobs.** `Start` says which server this is (`id`), how many servers there are (`servers`) and what
+//!   its disk holds (`records`). `outline` names the server's part, such as coordinator, and each part may offer different
+//!   `requests`. A request that a server does not offer is refused.
+//! - **Counting answers.** `Input::Message` also has the sender, `from`. Keep the senders in a `BTreeSet`: an answer can arrive
+//!   twice.
+//! - **Clients.** They are drawn outside the ring, are called A, B and so on, and run the same type `Server` without a disk.
+//!   `CLIENTS` says how many there are, how one starts, and what a server does with a client's message.
+//!   `core/src/systems/primary_backup` has two clients that buy tickets.
+//!   - `request A buy` reaches the client as `Input::Request`, even while an earlier request is open. Call `turn.done` exactly
+//!     once for each request, in their order. `fuzz` counts these calls, so a count of zero shows that you have forgotten the
+//!     call.
+//!   - Messages get lost, so a client must ask again after a timer. A server must recognise a request that it has seen before.
+//!   - A client sends to servers only, and cannot call `turn.write`. Invariants find the clients in `cluster.clients`.
+//!   - Scripts can `pause A`, `resume A` and `isolate A`. A client cannot crash.
+//! - **Settings of your own.** `turn.set` takes any `Duration`, such as `Duration::from_millis(40)`. To let scripts change it,
+//!   add a field to `core/src/contract/timeouts.rs` and a row to `core/src/script/ast/setting.rs`, and list the setting as the
+//!   tutorial says.
+//! - **Quiet messages.** `.routine()` in a row of the table marks a message that is sent all the time, such as a heartbeat. The
+//!   words after `as` are the message's name in the legend.
 
 use std::fmt::{Debug, Display};
 use std::hash::Hash;

@@ -85,13 +85,12 @@ fn every_system_has_a_page_that_names_all_its_words_and_a_scenario() {
         let named: Vec<_> = (page.split('`').skip(1).step_by(2))
             .flat_map(|code| code.split(|c: char| !c.is_alphanumeric() && !"-_".contains(c)))
             .collect();
-        let rules = system.rules().iter().map(|rule| rule.name);
         let properties = system
             .properties()
             .into_iter()
             .map(|property| property.name);
         let words = system.requests().into_iter().chain(system.states());
-        for word in words.map(|(word, _)| word).chain(rules).chain(properties) {
+        for word in words.map(|(word, _)| word).chain(properties) {
             assert!(
                 named.contains(&word),
                 "the page of {system} does not name {word}"

@@ -1,3 +1,5 @@
+// The manual makes its tables from this file, so each member stands on one line, below its comment.
+
 import type { HEADER, LOAD, SHOWN } from "./settings.js";
 import type { View } from "./view.js";
 
@@ -9,9 +11,18 @@ export type Settings = Record<HEADER[number] | SHOWN[number], string | number | 
 
 /** The events under their short names, which do not bubble. Times are simulated milliseconds. */
 export interface QuorumEventMap {
+  /** `quorum-ready`: the servers run. */
   ready: CustomEvent<unknown>;
+  /**
+   * `quorum-change`: something that is shown has changed. It comes after every action, and ten times a second while the run
+   * plays. `run` changes when the figure starts again, `disaster` says whether a disaster is being searched for or played, and
+   * `acts` counts the lines that have run, if any. While there are steps, `steps` is their number, `step` is the current one from
+   * 0, and `arrived` says that the run stands at it; `done` is present then, too.
+   */
   change: CustomEvent<{ time: number; playing: boolean; run: number; disaster?: boolean; acts?: number; steps?: number; step?: number; arrived?: boolean; done?: boolean }>;
+  /** `quorum-violation`: an invariant was violated, and the run has stopped. */
   violation: CustomEvent<{ time: number; invariant: string; what: string }>;
+  /** `quorum-error`: the element could not start, could not download the full module, or has stopped after an internal error. */
   error: CustomEvent<{ message: string }>;
 }
 
@@ -32,21 +43,27 @@ export interface QuorumScope extends HTMLElement, Settings {
   readonly ready: Promise<QuorumScope>;
   /** Like `ready`, but does not download the full module for a plain Raft figure, and never rejects. */
   readonly started: Promise<QuorumScope>;
-  /** Runs a line of the command language, such as `crash leader`, and returns what was done. */
+  /**
+   * Runs a line of the command language, such as `crash leader`, and returns what was done, with every server by its number. If
+   * the line is impossible, it throws an `Error` and changes nothing.
+   */
   run(line: string): string;
-  /** Does what a link with `data-quorum` says, and plays: evenly, or as numbered steps. */
+  /** Does what a link with `data-quorum` says, and plays evenly. With `{ steps: true }`, it plays numbered steps, as a link does. */
   act(line: string, options?: { steps?: boolean }): Promise<string | undefined>;
   /** Runs lines at once, then replays them as steps. Resolves with whether the reader saw the last one. */
   direct(lines: string[]): Promise<boolean>;
   /** Goes to the last step. */
   skip(): Promise<void>;
-  /** Why a condition can never hold again in this run, if that is known. */
+  /** A sentence that says why a condition can never hold again in this run, if that is known. */
   whyUnreachable(condition: string): string | undefined;
   /** Judges a task's goal after every event from now on, and returns its progress. `held` and `span` are microseconds. */
   watchGoal(until: string): { condition: string; isReached: boolean; held: number; span: number };
   /** The line that waits for the text after a question's `until`. */
   awaitingLine(until: string): string;
-  /** Throws the first mistake of a question whose choices have these conditions, and which runs these lines. */
+  /**
+   * Tries a question on a copy of the figure's start, and throws its first mistake. The question's choices have these conditions,
+   * and it runs these lines.
+   */
   tryQuestion(conditions: string[], lines: string[]): void;
   /** Marks the recording of a task as `grade` does. `setup` is the recording at the task's start. */
   markTask(until: string, setup: string, recording: string, isAssignment: boolean): "right" | "credited" | "wrong";
@@ -56,14 +73,20 @@ export interface QuorumScope extends HTMLElement, Settings {
   light(line: string): void;
   /** The cluster at this instant, as plain data. */
   view(): View & Record<string, unknown>;
+  /** Starts time. */
   play(): void;
+  /** Stops time. */
   pause(): void;
-  /** Goes to an instant, in simulated milliseconds. */
+  /** Goes to an instant, in simulated milliseconds, and pauses. */
   seek(ms: number): void;
-  /** Simulates so many milliseconds; resolves with the time reached. */
+  /**
+   * Simulates so many milliseconds as fast as possible, even while paused, and resolves with the time reached. It ends early at a
+   * `pause` or a violation. Several calls run in turn.
+   */
   advance(ms: number): Promise<number>;
   /** Starts over with another script. Throws, and changes nothing, when it cannot be read. */
   load(script: string): void;
+  /** Whether time runs. */
   readonly playing: boolean;
   /** The instant that is shown, in simulated milliseconds. */
   readonly time: number;
@@ -71,19 +94,24 @@ export interface QuorumScope extends HTMLElement, Settings {
   readonly script: string;
   /** A link that opens this run in the laboratory. */
   readonly link: string;
-  /** Whether the run is shown beside its twin under the other protocol. */
+  /**
+   * Whether the same run is also shown under the other protocol. You can set it. `view()` and `script` still describe the first
+   * run.
+   */
   compared: boolean;
   /** The preferred height with the caption, in pixels. */
   readonly wantedHeight: number;
-  /** The unanswered questions about this figure, as a script. */
+  /** The page's unanswered questions about this figure, as a script. */
   readonly questions: string;
-  /** The address of the folder that holds the laboratory. */
+  /** The address of the folder that holds the element's files and the laboratory. */
   readonly folder: string;
   /** The address of the folder that holds the scenarios. */
   readonly scenarios: string;
   /** The text of a file that comes with the element, such as `scenarios/first-election.scope`. */
   file(name: string): Promise<string>;
+  /** Takes the element's own events under their short names, too. */
   addEventListener: ListenerMethod & HTMLElement["addEventListener"];
+  /** Removes such a listener. */
   removeEventListener: ListenerMethod & HTMLElement["removeEventListener"];
 }
 

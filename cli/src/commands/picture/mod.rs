@@ -26,6 +26,9 @@ pub(crate) struct Picture {
     #[arg(long, value_name = "ID")]
     figure: Option<String>,
     /// Draw the steps of the figure's question: as the pages of one PDF, or as numbered files.
+    ///
+    /// The first picture shows the start with the question. The files are named OUT-0.png, OUT-1.png and so on. A task shows
+    /// its solution.
     #[arg(long, requires = "figure", requires = "output", conflicts_with = "at")]
     steps: bool,
     /// Which of the figure's questions has the steps, from 1.
@@ -40,10 +43,12 @@ pub(crate) struct Picture {
     )]
     act: Option<String>,
     /// The instant that is drawn: a time such as 350ms, or the first moment of a condition such as "S2
-    /// candidate". By default, the beginning.
+    /// candidate". By default, the beginning, or a figure's `start`.
+    ///
+    /// The run goes on past a `pause`. If the condition never holds, the exit code is 1.
     #[arg(long, value_name = "CONDITION|TIME", value_parser = moment, default_value = "", hide_default_value = true)]
     at: String,
-    /// The parts that are drawn: state, ring, clients, history, disk, revisions, load, board, flow, sequence, arcs,
+    /// The parts that are drawn, with commas between them: state, ring, clients, history, disk, revisions, load, board, flow, sequence, arcs,
     /// overlap, slots, spans, time, log, tree and story. Without it, those of the figure, or else ring,log.
     #[arg(long, value_name = "PARTS", value_delimiter = ',')]
     show: Vec<String>,
@@ -51,6 +56,8 @@ pub(crate) struct Picture {
     #[arg(long)]
     dark: bool,
     /// The file to write, instead of the standard output. Its extension chooses the format: .svg, .png or .pdf.
+    ///
+    /// Another extension gets SVG and a warning.
     #[arg(short, long, value_name = "OUT")]
     output: Option<PathBuf>,
 }

@@ -10,10 +10,11 @@ use crate::{built_page, print_error};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Options {
-    /// The port of the page and of the control interface, on loopback. By default 8080, or any free port.
+    /// The port of the page and of the control interface, on loopback; 0 for any free port. By default 8080, or any free
+    /// port if that is taken.
     #[arg(long, value_name = "PORT")]
     http_port: Option<u16>,
-    /// The token of the control interface. By default, it is random.
+    /// The token of the control interface: at least 8 letters, digits, - or _. By default, each run prints a random token.
     #[arg(long, value_parser = token)]
     token: Option<String>,
     /// The folder of the built page, if the tool was built without it.

@@ -28,13 +28,14 @@ use crate::{Verdict, built_page, print_error, print_line, source};
 pub(crate) struct Serve {
     /// A script: its header describes the ensemble, and its steps run in real time. - is the standard input.
     file: Option<String>,
-    /// The port of S1. Server n listens on this port + n - 1; with 0, each server takes any free port.
+    /// The port of S1. Server n listens on this port + n - 1; with 0, each server takes any free port, which the
+    /// first line of output names.
     #[arg(long, default_value_t = 2181)]
     port: u16,
-    /// The address to listen on. Anyone who can reach it can read and change every znode.
+    /// The address to listen on, which is 127.0.0.1 unless you name another. Anyone who can reach it can read and change every znode.
     #[arg(long, value_name = "ADDRESS", default_value_t = Ipv4Addr::LOCALHOST.into())]
     bind: IpAddr,
-    /// The protocol that the servers run; zab if neither this option nor the script names one.
+    /// The protocol that the servers run, zab or raft; zab if neither this option nor the script names one.
     #[arg(long, value_parser = protocol())]
     protocol: Option<Protocol>,
     /// The number of servers; by default the script's, or else 3.
@@ -46,7 +47,7 @@ pub(crate) struct Serve {
     /// A setting that replaces the script's, such as tick=200ms. May be given more than once.
     #[arg(long, value_name = "NAME=VALUE", value_parser = setting)]
     set: Vec<Setting>,
-    /// Give this client program its own ports, and name their sessions after it. May be given more than once.
+    /// Give this client program its own ports, and name their sessions after it. May be given more than once, or as A,B.
     #[arg(long, value_name = "NAME", value_delimiter = ',', value_parser = program)]
     program: Vec<ClientId>,
     /// Fail if a fault does not fire or the checks stop, and cancel a control request when its caller disconnects.
@@ -58,10 +59,13 @@ pub(crate) struct Serve {
     /// Print one line of JSON with all addresses when the ensemble is ready. All other text goes to the standard error.
     #[arg(long)]
     json: bool,
-    /// Write the run to this file as it grows. The recording replays without the programs.
+    /// Write the run to this file as it grows. The recording replays without the programs, and never replaces FILE.
     #[arg(long, value_name = "RECORDING")]
     save: Option<PathBuf>,
     /// Run the lines of the standard input, such as "crash leader", and stop at its end.
+    ///
+    /// Each line gets the answer `ok: …` or `error: …`. Reports, such as that of a new session, appear between the answers,
+    /// unless you add --json.
     #[arg(long)]
     console: bool,
     #[command(flatten)]

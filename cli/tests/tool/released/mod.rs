@@ -34,7 +34,7 @@ const ALL: [Release; 8] = [
     AC2CF1B, V0_1_1, V0_1_2, V0_1_3, V0_1_4, V0_1_5, V0_1_6, V0_1_7,
 ];
 
-/// The scenarios that meet a fault which has been corrected since. `docs/reference/upgrade-steps.md` describes each fault.
+/// The scenarios that meet a fault which has been corrected since. `CHANGELOG.md` describes each fault.
 const CORRECTED: [&str; 6] = [
     "scenarios/late-confirmation.scope",
     "scenarios/lock-fencing.scope",

@@ -575,8 +575,8 @@ mod tests {
                     .collect::<Vec<_>>()
                     .join(", "),
             };
-            let (value, text) = (setting.written_value(), setting.text());
-            format!("| `{name}` | `{value}` | {values} | {protocol} | {text}. |\n")
+            let value = setting.written_value();
+            format!("| `{name}` | `{value}` | {values} | {protocol} |\n")
         });
         let table: String = rows.collect();
         let page = include_str!("../../../../docs/reference/language.md");

@@ -1,5 +1,5 @@
 //! Every form a line can take, once: for the help of the console and of the command-line tool,
-//! and for the documentation, which is tested against this table.
+//! and for the built manual, which reads the tables from this file.
 
 use std::fmt::Write;
 
@@ -283,7 +283,7 @@ fn line(help: &mut String, text: std::fmt::Arguments<'_>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::script::{Names, Setting, complete, parse, parse_line};
+    use crate::script::{Names, complete, parse, parse_line};
 
     const PAGE: &str = include_str!("../../../../docs/reference/language.md");
     const RECIPES: &str = include_str!("../../../../docs/reference/recipes.md");
@@ -340,27 +340,9 @@ mod tests {
     }
 
     #[test]
-    fn the_page_lists_every_form_and_condition() {
-        for form in FORMS {
-            let row = format!("| `{}` | {} |", form.usage.replace('|', "\\|"), form.text);
-            assert!(PAGE.contains(&row), "missing: {row}");
-        }
-        for (usage, text, _) in CONDITIONS {
-            let row = format!("| `{}` | {text} |", usage.replace('|', "\\|"));
-            assert!(PAGE.contains(&row), "missing: {row}");
-        }
-        assert_eq!(
-            PAGE.matches(". |").count(),
-            FORMS.len() + CONDITIONS.len() + Setting::NAMES.len()
-        );
-    }
-
-    #[test]
-    fn the_page_lists_every_recipe() {
+    fn the_usage_of_every_recipe_begins_with_its_name_and_a_path() {
         for form in crate::client::recipes::RecipeForm::all() {
-            let (usage, text) = form.usage;
-            let row = format!("| `{usage}` | {text} |");
-            assert!(RECIPES.contains(&row), "missing: {row}");
+            let (usage, _) = form.usage;
             assert!(usage.starts_with(&format!("{} PATH", form.name)));
         }
     }

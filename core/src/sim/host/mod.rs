@@ -2,6 +2,35 @@
 //!
 //! Unlike a small system, a service has operations with arguments, clients that start and crash, connections, and a
 //! disk format of its own. `docs/development/your-own-system.md` lists the steps.
+//!
+//! # The files of a service
+//!
+//! The tutorial copies the CDN into a service `Depot`.
+//! Short paths here are below `core/src`. `kit` is `systems/kit`.
+//!
+//! The list of systems needs five names in your `mod.rs`: the unit struct `Depot`, `MessageKind`, and three constants.
+//!
+//! | constant | says | its type is in |
+//! |---|---|---|
+//! | `SPEC` | title, number of servers, operations, conditions, settings, rules, and how many timers a server and a client have | `contract/spec` |
+//! | `CHECKS` | the invariants, and in `lost` what is violated without each rule: an invariant, or `liveness` | `check/services.rs` |
+//! | `PICTURES` | the functions behind the state line, ideas, scene, tables, forms, inspector and menus, and the main parameters; each has a default | `view/pictures.rs` |
+//!
+//! Change the title in `SPEC` first. Delete the CDN's own `cache.rs`, `purge.rs` and `flow.rs` (its `flow` picture), and
+//! rewrite the other eight files. They import each other, so `cargo check -p quorumscope-core` passes again only at the end.
+//!
+//! | file | holds |
+//! |---|---|
+//! | `wire.rs` | the messages, their `message_kinds!` table as in the tutorial, and their rows in the inspector |
+//! | `language.rs` | a `Signature` for each operation and condition; parsing, printing and completion follow. `checked` refuses arguments, and `holds` judges conditions |
+//! | `server.rs` | `boot` from the disk, and `step` for one input. A server acts only through its `Context`. The disk implements `Storage`. Write through a `kit::Mirror`; on `ServerInput::Stored`, `confirm` returns the writes that are now durable. To recognise a resent request, store each client's last `kit::Ticket` with its answer, as `Site` does |
+//! | `client.rs` | a `kit::Stub`: the request for an operation, and what a response means. `kit::Requester` queues operations, resends, and keeps the answers |
+//! | `rules.rs` | the rules that can be switched off. Ask for each in as few places as you can. No other system may have a rule of the same name, so remove the CDN's here and in `lost` |
+//! | `check.rs` | a `kit::Judge`, which sees each answer that a client gets, and each step of a server |
+//! | `picture.rs` | the functions of `PICTURES`. They return plain data of `base/scene.rs`, which the page draws |
+//! | `mod.rs` | the `Service`: its types, and what random runs do. `workload` draws operations, and `recovery_check` says what must work after the faults. Crashes, pauses and lost messages come by themselves, so you may delete `random_settings` and `random_run` |
+//!
+//! `Service::observable` goes into recordings, so never change its text after a release.
 
 mod client;
 pub(crate) mod paxos;

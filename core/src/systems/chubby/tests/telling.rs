@@ -27,12 +27,8 @@ fn every_example_parses_and_the_manual_names_everything() {
             );
         }
     }
-    let rules = SPEC.rules.iter().map(|it| it.name);
     let errors = crate::chubby::error::OUTCOMES.iter().copied();
-    for name in rules
-        .chain(errors)
-        .chain(SPEC.settings.iter().map(|it| it.name))
-    {
+    for name in errors.chain(SPEC.settings.iter().map(|it| it.name)) {
         assert!(manual.contains(&format!("`{name}`")), "{name}");
     }
 }

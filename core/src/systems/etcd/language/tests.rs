@@ -172,7 +172,7 @@ fn conditions_tell_what_the_store_and_a_client_have() {
 }
 
 #[test]
-fn the_manual_shows_every_operation_condition_and_rule() {
+fn the_manual_shows_every_operation_and_condition() {
     let manual = include_str!("../../../../../docs/systems/etcd.md");
     let tables = [
         OPERATIONS,
@@ -188,7 +188,6 @@ fn the_manual_shows_every_operation_condition_and_rule() {
             .filter(|name| name.starts_with('-'))
             .chain([it.name])
     });
-    let rules = crate::etcd::Rules::list().iter().map(|rule| rule.name);
     let code: Vec<Vec<_>> = (manual.split('`').skip(1).step_by(2))
         .map(|span| span.split([' ', '\n', '(', ')', '[', ']']).collect())
         .collect();
@@ -196,6 +195,6 @@ fn the_manual_shows_every_operation_condition_and_rule() {
         let name: Vec<_> = name.split(' ').collect();
         (code.iter()).any(|span| span.windows(name.len()).any(|words| words == name))
     };
-    let missing: Vec<_> = words.chain(rules).filter(|word| !is_shown(word)).collect();
+    let missing: Vec<_> = words.filter(|word| !is_shown(word)).collect();
     assert_eq!(missing, [""; 0]);
 }
