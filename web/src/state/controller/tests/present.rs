@@ -353,7 +353,7 @@ fn the_messages_of_a_step_do_not_tell_the_next_action() {
     let mut page = Page::at("?paused&scenario=chubby-write-waits");
     page.act(Action::ShowClients(false));
     page.wish(Wish::Open);
-    while !page.text(NEXT).contains("resume B") {
+    while !page.text(NEXT).contains("resume client B") {
         assert!(!page.has("[data-present=next][aria-disabled]"));
         page.skip();
     }
