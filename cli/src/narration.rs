@@ -1,6 +1,5 @@
 //! What happened in a run, line by line, as the page narrates it.
 
-use quorumscope_core::explain::Weight;
 use quorumscope_core::history::Player;
 use quorumscope_core::ids::{ClientId, EventId};
 use quorumscope_core::script::{Command, ProgramAction};
@@ -39,7 +38,7 @@ impl Narration {
     /// What has happened since the last time, oldest first: every step of the protocol, but not its
     /// routine, and what the script says.
     pub fn go_on(&mut self, player: &Player) -> Vec<String> {
-        let lines = self.new_lines(player);
+        let lines = player.lines_after(self.told);
         self.absent
             .retain(|client| !lines.iter().any(|line| is_about(line, *client)));
         let lines = lines.iter().rev().filter(|line| self.concerns(line));
@@ -82,21 +81,6 @@ impl Narration {
         });
         let told = writes.map(|timed| (timed.at, told_at(timed.at, &timed.command.to_string())));
         told.collect()
-    }
-
-    /// The lines that were not told yet, newest first.
-    fn new_lines(&self, player: &Player) -> Vec<LineView> {
-        let is_new = |line: &LineView| self.told.is_none_or(|told| line.event > told);
-        let mut limit = 64;
-        loop {
-            let mut lines = player.lines(limit);
-            // Fewer than asked for: there are no older ones. An old one: there are no newer ones.
-            if lines.len() < limit || !lines.last().is_none_or(is_new) {
-                lines.retain(|line| is_new(line) && line.weight > Weight::Quiet);
-                return lines;
-            }
-            limit *= 2;
-        }
     }
 }
 

@@ -228,6 +228,16 @@ impl Player {
         records.map(|record| run.wording().line(record)).collect()
     }
 
+    /// The lines after an event, or all lines, without the quiet ones. The newest comes first.
+    #[doc(hidden)]
+    pub fn lines_after(&self, event: Option<EventId>) -> Vec<LineView> {
+        let run = self.as_run();
+        let records = run.newest_records();
+        let new = records.take_while(|record| Some(record.event) > event);
+        let told = new.filter(|record| record.fact.weight() > Weight::Quiet);
+        told.map(|record| run.wording().line(record)).collect()
+    }
+
     /// The story up to now, folded, in the order in which it happened: the latest `rows` rows of what
     /// weighs at least so much. A script's acts are told as the script's.
     pub fn story(&self, least: Weight, rows: usize) -> Vec<RowView> {

@@ -89,7 +89,10 @@ fn a_run_and_its_link_have_a_step_for_each_action_that_ends_on_its_outcome() {
     page.click("[data-present=enter]");
     let steps = page.walk();
     let expected = [
-        ("S1 becomes leader", "Next: cut S1 and S2 off from S3, S4 and S5"),
+        (
+            "S1 becomes leader",
+            "Next: cut S1 and S2 off from S3, S4 and S5",
+        ),
         ("S5 becomes leader", "Next: send a request to S1"),
         ("x = 1 is not committed", "Next: send a request to S5"),
         ("x = 2 is committed", "Next: heal the network"),
@@ -112,7 +115,10 @@ fn a_step_plays_without_telling_its_outcome_and_stops_where_a_second_key_would()
     page.press("ArrowRight");
     page.wait(200.0);
     assert!(page.is_playing() && page.now() > start);
-    assert_eq!(page.texts(HEADLINE), ["Cut S1 and S2 off from S3, S4 and S5."]);
+    assert_eq!(
+        page.texts(HEADLINE),
+        ["Cut S1 and S2 off from S3, S4 and S5."]
+    );
     assert!(page.until(|page| !page.is_playing()) < 5_100.0);
     let outcome = page.model.player().position();
     page.press("ArrowLeft");
