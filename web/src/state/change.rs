@@ -11,38 +11,44 @@ use super::log_window::end_of;
 use super::model::Model;
 
 /// The part of the run whose change is shown.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub(crate) enum Stretch {
     /// A step that rests, from its start to its end.
     Step(Position, Position),
     /// The first step of a lecture, which ends here.
     Opening(Position),
-    /// The first and the last instant of a row of the story.
-    Row(Time, Time),
+    /// The instants of the path of a row of the story.
+    Row(Vec<Time>),
 }
 
 impl Stretch {
     /// The stretch of a row's path, once the run has passed it.
     pub(crate) fn of_row(path: &PathView, now: Time) -> Option<Self> {
-        let (first, last) = (path.steps.first()?.time, path.steps.last()?.time);
-        (last <= now).then_some(Self::Row(first, last))
+        let times: Vec<_> = path.steps.iter().map(|step| step.time).collect();
+        (*times.last()? <= now).then_some(Self::Row(times))
     }
 
-    fn change(self, player: &Player) -> Option<Change> {
-        let (first, last) = match self {
-            Self::Step(from, to) => return Some(player.change(from, to)),
+    fn change(&self, player: &Player) -> Option<Change> {
+        match *self {
+            Self::Step(from, to) => Some(player.change(from, to)),
             Self::Opening(to) => {
                 let from = position_at(player, Time::ZERO).min(to);
-                return Some(player.change(from, to).of_opening());
+                Some(player.change(from, to).of_opening())
             }
-            Self::Row(first, last) => (first, last),
-        };
-        let earlier = first.since(Time::ZERO);
-        let before = Time::ZERO + earlier.saturating_sub(Duration::from_micros(1));
-        let [from, to] = [before, last].map(|time| position_at(player, time));
-        // The ring shows the row's messages already, as the numbered arrows of its path.
-        player.change(from, to).of_logs()
+            // The ring shows the row's messages already, as the numbered arrows of its path.
+            Self::Row(ref times) => {
+                let own = times.iter().map(|time| change_during(player, *time, *time));
+                change_during(player, *times.first()?, *times.last()?).of_path(own.collect())
+            }
+        }
     }
+}
+
+/// The change from the beginning of one instant to the end of another.
+fn change_during(player: &Player, first: Time, last: Time) -> Change {
+    let earlier = first.since(Time::ZERO);
+    let before = Time::ZERO + earlier.saturating_sub(Duration::from_micros(1));
+    player.change(position_at(player, before), position_at(player, last))
 }
 
 fn position_at(player: &Player, time: Time) -> Position {
@@ -74,7 +80,7 @@ impl Source {
     pub(crate) fn mark(&mut self, model: &Model, stretch: Stretch, view: &mut View) {
         let branch = (model.number(), model.current_branch());
         self.change
-            .take_if(|(old, known, _)| (*old, *known) != (branch, stretch));
+            .take_if(|(old, known, _)| *old != branch || *known != stretch);
         let (.., change) = self.change.get_or_insert_with(|| {
             let change = stretch.change(model.player());
             (branch, stretch, change.map(Arc::new))

@@ -30,8 +30,10 @@ pub struct Arrow {
 /// How far a message has come.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Way {
-    /// A fault has destroyed it, or holds it back.
+    /// A fault has destroyed it.
     Stopped,
+    /// Its connection keeps it at a cut.
+    Waiting,
     Flying,
     Arrived,
 }
@@ -65,6 +67,13 @@ pub enum Cargo {
 impl Arrow {
     /// The words on the arrow.
     pub fn label(&self) -> String {
+        match self.way {
+            Way::Waiting => format!("{} waits", self.content()),
+            _ => self.content(),
+        }
+    }
+
+    fn content(&self) -> String {
         let words = match self.cargo {
             Cargo::Entries(first, last) => return self.naming.name_range(first, last),
             Cargo::LaterTerm(term) => return format!("term {term}"),
@@ -212,7 +221,9 @@ fn arrow(stretch: &Stretch<'_>, message: &Message) -> Option<Arrow> {
         (Some(receiver), _) => is_inside(Some(receiver)).then_some(Way::Arrived)?,
         // The cross on a crashed server says enough.
         (None, Some((_, Death::DeadServer | Death::ConnectionClosed))) => return None,
-        (None, Some((moment, _))) => is_inside(Some(moment)).then_some(Way::Stopped)?,
+        (None, Some((moment, _))) if !is_inside(Some(moment)) => return None,
+        (None, Some(_)) if message.is_lost() => Way::Stopped,
+        (None, Some(_)) => Way::Waiting,
         (None, None) => Way::Flying,
     };
     let is_late = way == Way::Flying && !is_inside(message.sender);
@@ -273,6 +284,8 @@ fn cargo(stretch: &Stretch<'_>, message: &Message) -> Option<Cargo> {
             Some(Cargo::Refusal(reason))
         }
         BodyKind::Frame(_) if row.is_reply && !is_routine => Some(Cargo::Answer),
+        // The words under a client name its request, and a mark shows where the request is.
+        BodyKind::Frame(_) if message.from.server().is_none() => None,
         BodyKind::Raft(Raft::InstallSnapshot) if handled.is_some() && !has(FactKind::Recovery) => {
             Some(Cargo::Chunk)
         }

@@ -60,6 +60,22 @@ pub(super) fn compare(before: &Logs<'_>, after: &Logs<'_>) -> Vec<LogChange> {
         .collect()
 }
 
+/// The changes that the steps of a path have made, `own`, and the other copies of their entries among `all` changes.
+pub(super) fn of_path(mut all: Vec<LogChange>, own: Vec<LogChange>) -> Vec<LogChange> {
+    // The entries that replace a deleted one belong to other paths everywhere else.
+    let (mut repairs, appends): (Vec<_>, Vec<_>) =
+        own.into_iter().partition(|log| !log.deleted.is_empty());
+    all.retain_mut(|log| {
+        let is_own = |entry: &Identity| appends.iter().any(|own| own.added.contains(entry));
+        log.added.retain(is_own);
+        log.deleted.clear();
+        log.has_new_snapshot = false;
+        !log.added.is_empty()
+    });
+    repairs.extend(all);
+    repairs
+}
+
 fn compare_server(before: &Logs<'_>, after: &Logs<'_>, server: &ServerView) -> Option<LogChange> {
     let id = server.id;
     let earlier = before.view.servers.get(id.position());

@@ -128,10 +128,12 @@ impl Change {
         }
     }
 
-    /// Only the marks in the logs, for a picture that goes on playing.
-    pub fn of_logs(self) -> Option<Self> {
-        (!self.logs.is_empty()).then(|| Self {
-            logs: self.logs,
+    /// Only the marks in the logs that belong to a path, whose steps have made the changes `own`. The picture goes on playing.
+    pub fn of_path(self, own: Vec<Self>) -> Option<Self> {
+        let own = own.into_iter().flat_map(|change| change.logs).collect();
+        let logs = logs::of_path(self.logs, own);
+        (!logs.is_empty()).then(|| Self {
+            logs,
             ..Self::default()
         })
     }

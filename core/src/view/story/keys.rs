@@ -125,6 +125,15 @@ impl Run<'_> {
                     ..KeyRow::new(Key::NoLeader, event, last)
                 });
             }
+            // A refused candidate may learn of its defeat only in the next term, which the picture must not show yet.
+            Detail::Refused(campaign, _)
+                if let Some(next) = self.start_of_term(campaign.term.next(), event) =>
+            {
+                return Some(KeyRow {
+                    words: Some(self.wording().incident(incident)),
+                    ..KeyRow::new(Key::Refused, event, next - Duration::from_micros(1))
+                });
+            }
             // The first server to notice a crash is no news, and the other incidents are key moments themselves.
             Detail::EpochEnded(.., EpochEnd::Crashed)
             | Detail::Elected(_)

@@ -95,7 +95,7 @@ impl<'a> Run<'a> {
             // The reason of a refusal, a loss or an election matters more than what the clients get meanwhile.
             _ => {
                 *own >= Worth::Event
-                    && (worth < Worth::Trouble || worth == Worth::Expiry && *own < worth)
+                    && (worth < Worth::Trouble || worth == Worth::Expiry && *own < Worth::Trouble)
             }
         });
         // What others get from it says more than the same client's earlier requests.

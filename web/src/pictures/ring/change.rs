@@ -86,6 +86,7 @@ pub(super) fn notes(view: &View, layout: &Layout) -> Html {
 fn tone(arrow: &Arrow) -> &'static str {
     match arrow.cargo {
         _ if arrow.way == Way::Stopped => "bad",
+        _ if arrow.way == Way::Waiting => "slow",
         Cargo::Refusal(_) | Cargo::Rejection | Cargo::Other(_, false) => "no",
         Cargo::Vote(_) | Cargo::Stored | Cargo::Commit => "yes",
         _ => "",
@@ -101,6 +102,7 @@ fn line(arrow: &Arrow, geometry::Arrow([from, control, to]): geometry::Arrow) ->
     let (way, shape) = match arrow.way {
         Way::Arrived => ("arrived", tip),
         Way::Flying => ("flying", tip),
+        Way::Waiting => ("stopped", "M0 -6v12"),
         Way::Stopped => ("stopped", "M-5 -5l10 10M5 -5l-10 10"),
     };
     html! {

@@ -25,6 +25,13 @@ impl Stop {
         self.rows.iter().any(|row| row.key == key)
     }
 
+    pub(super) fn is_of_election(&self) -> bool {
+        matches!(
+            self.first().key,
+            Key::Election | Key::Leader | Key::NoLeader | Key::Refused
+        )
+    }
+
     fn has_only(&self, key: Key) -> bool {
         self.rows.iter().all(|row| row.key == key)
     }

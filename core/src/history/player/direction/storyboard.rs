@@ -8,6 +8,7 @@ use super::stops::{Stop, stops};
 use super::{Cue, MAX_CUES, Player, Position, StepRole, labels};
 use crate::explain::{Explain, Weight};
 use crate::ids::EventId;
+use crate::script::Command;
 use crate::sentence::{About, Part};
 use crate::sim::Record;
 use crate::sorting::SharedSort;
@@ -21,6 +22,8 @@ use crate::view::story::{Run, words::acts};
 
 /// The most steps that the story adds between two sentences of an author. A longer series is the author's to sum up.
 const MAX_INSERTED: usize = 3;
+/// How long a leader usually takes to store an entry.
+const STORED: Duration = Duration::from_millis(2);
 
 /// The steps of a lecture while they are being found. Each call goes on from the latest step.
 #[doc(hidden)]
@@ -129,6 +132,12 @@ impl Storyboard {
         let end = if is_idle { self.watched } else { self.end };
         let limit = commands.get(next).map_or(end, |timed| timed.at);
         let is_routine = count == 0 || next < commands.len() && own.iter().all(labels::is_set_up);
+        let is_write = own.last().is_some_and(|timed| {
+            matches!(
+                timed.command,
+                Command::DirectWrite { .. } | Command::NamedWrite { .. }
+            )
+        });
         let stops = self.take_stops(begun, limit, next, MAX_CUES - 1);
         if stops.is_empty() && is_routine && (label.is_none() || count == 0) {
             return self.walk_to(acted, next);
@@ -148,6 +157,14 @@ impl Storyboard {
         };
         if wait > BURST {
             self.walk_to(acted + Duration::from_micros(wait.as_micros() / 2), next);
+            self.tell(None);
+        }
+        // A write causes no election, so the audience sees it in its log before the election takes the picture.
+        let election = stops
+            .first()
+            .filter(|stop| is_write && stop.is_of_election());
+        if election.is_some_and(|stop| stop.first().begun > acted + STORED) {
+            self.walk_to(acted + STORED, next);
             self.tell(None);
         }
         self.play_stops(&stops, limit);

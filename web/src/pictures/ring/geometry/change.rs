@@ -46,7 +46,7 @@ impl Layout {
                     .filter(|_| !is_taken)?;
                 Some(match arrow.way {
                     Way::Arrived => line,
-                    Way::Flying | Way::Stopped => line.up_to(UNDER_WAY),
+                    _ => line.up_to(UNDER_WAY),
                 })
             })
             .collect();

@@ -46,10 +46,8 @@ fn the_slides_of_a_repair_show_votes_and_a_struck_entry_at_one_scale_without_hea
             page.reads(".log-caption", "deleted");
         }
     });
-    assert!(
-        tallies.contains(&"Votes in term 2".to_owned()),
-        "{tallies:?}"
-    );
+    // The logs differ in the second election, so they keep their room.
+    assert_eq!(tallies, ["Votes in term 1"]);
     assert_eq!(struck, ["x = 1"]);
     assert!(columns.iter().all(|count| *count == 3), "{columns:?}");
 }
@@ -63,6 +61,10 @@ fn a_row_of_the_story_marks_what_it_has_done_to_the_logs() {
     page.act(Action::Follow(row.subject, row.row.line.event));
     page.see("[data-entry='S3:3'].added");
     page.lacks("[data-entry='S3:1'].added, .entry.quiet");
+    let lost = episodes.iter().find(|episode| episode.is_write).unwrap();
+    page.act(Action::Follow(lost.subject, lost.row.line.event));
+    page.reads("[data-deleted='S1:2']", "x = 1");
+    page.lacks("[data-log=S2] .added, [data-log=S3] .added");
 }
 
 #[test]
@@ -100,4 +102,32 @@ fn one_value_in_two_ballots_is_no_conflict() {
     });
     differing.dedup();
     assert_eq!(differing, ["4"]);
+}
+
+#[test]
+fn a_refused_candidate_has_a_slide_that_shows_the_refusal() {
+    let lines = "timeout S1; until S1 committed 1 and caught up; crash S3; request S1; wait 100ms; crash S1; wait 1ms; restart S3; wait 1ms; timeout S3; wait 1s";
+    let mut page = run("servers 3\n", lines);
+    let mut said = Vec::new();
+    present(&mut page, |page| {
+        if page.text(".presenting .state p").contains("S3 loses") {
+            said.extend(page.attribute("[data-decides='S2->S3']", "data-says"));
+        }
+    });
+    assert_eq!(said, ["no: log behind"]);
+}
+
+#[test]
+fn a_write_to_an_isolated_leader_has_a_slide_before_the_election() {
+    let lines = "timeout S1; until S1 committed 1 and caught up; isolate S1; wait 50ms; request S1; wait 1s";
+    let mut page = run("servers 3\n", lines);
+    let mut headlines = Vec::new();
+    present(&mut page, |page| {
+        headlines.push(page.text(".presenting .state p"));
+    });
+    let place = |words| headlines.iter().rposition(|line| line.contains(words));
+    assert!(
+        place("x = 1").is_some_and(|write| Some(write) < place("becomes leader")),
+        "{headlines:?}"
+    );
 }
