@@ -76,7 +76,12 @@ fn cells_hold_term_and_operation_until_the_log_outgrows_them() {
     for _ in 0..8 {
         page.push("Request");
     }
-    page.reads(".log .indices", "x = 9");
+    // The cells get narrower before they become squares.
+    page.reads("[data-entry='S5:3']", "2 x = 1");
+    for _ in 0..6 {
+        page.push("Request");
+    }
+    page.reads(".log .indices", "x = 15");
     assert_eq!(page.text("[data-entry='S5:3']"), "2");
 }
 

@@ -24,6 +24,8 @@ pub struct Arrow {
     pub is_mutual: bool,
     /// Whether it was on its way before the stretch, and still is. It has an arrow of its own, since others overtake it.
     is_late: bool,
+    /// Whether it has arrived over a link that is cut now.
+    pub(super) is_cut_since: bool,
     naming: Naming,
 }
 
@@ -69,6 +71,7 @@ impl Arrow {
     pub fn label(&self) -> String {
         match self.way {
             Way::Waiting => format!("{} waits", self.content()),
+            Way::Arrived if self.is_cut_since => format!("{}, before the cut", self.content()),
             _ => self.content(),
         }
     }
@@ -129,6 +132,7 @@ impl Arrow {
             _ if subject == Some(Subject::Votes) && !is_of_election => 1,
             // Outside the tally of an election, a lost race for votes is a detail.
             _ if subject != Some(Subject::Votes) && self.way == Way::Arrived && is_of_race => 2,
+            _ if matches!(self.cargo, Cargo::Refusal(_)) && !is_of_race => 3,
             _ if self.is_late && matches!(self.cargo, Cargo::Entries(..)) => 3,
             _ if self.way == Way::Flying && !self.rank(subject).0 => 2,
             _ => 3,
@@ -227,14 +231,28 @@ fn arrow(stretch: &Stretch<'_>, message: &Message) -> Option<Arrow> {
         (None, None) => Way::Flying,
     };
     let is_late = way == Way::Flying && !is_inside(message.sender);
-    Some(Arrow {
+    let arrow = Arrow {
         from: message.from,
         to: message.to,
         cargo: cargo(stretch, message)?,
         way,
         is_mutual: false,
         is_late,
+        is_cut_since: false,
         naming: stretch.trace.naming,
+    };
+    // A voter's answer waits for its disk, but the decision is the news.
+    let mut effects =
+        (message.receiver().into_iter()).flat_map(|at| facts_of(&stretch.trace.moments[at]));
+    Some(match effects.find_map(refusal) {
+        Some(reason) => Arrow {
+            from: arrow.to,
+            to: arrow.from,
+            cargo: Cargo::Refusal(reason),
+            way: Way::Flying,
+            ..arrow
+        },
+        None => arrow,
     })
 }
 
@@ -387,6 +405,7 @@ fn zab_votes(stretch: &Stretch<'_>) -> Vec<Arrow> {
             way: Way::Arrived,
             is_mutual: false,
             is_late: false,
+            is_cut_since: false,
             naming: Naming::Zxid,
         })
     };

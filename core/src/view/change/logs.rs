@@ -23,6 +23,7 @@ pub struct Deleted {
     /// Where it stood.
     pub index: u64,
     pub term: u64,
+    pub zxid: Option<Zxid>,
     pub operation: String,
 }
 
@@ -105,6 +106,7 @@ fn compare_server(before: &Logs<'_>, after: &Logs<'_>, server: &ServerView) -> O
         .map(|old| Deleted {
             index: old.index,
             term: old.term,
+            zxid: old.zxid,
             operation: before.value(id, old.index).unwrap_or(&old.label).to_owned(),
         })
         .collect();

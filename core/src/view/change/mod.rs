@@ -111,7 +111,13 @@ impl Change {
             )?;
             Some((server.id, turn))
         };
-        let arrows = arrows::pick(&stretch, subject);
+        let mut arrows = arrows::pick(&stretch, subject);
+        for arrow in &mut arrows {
+            arrow.is_cut_since = after.links.iter().any(|link| {
+                (link.a, link.b) == (arrow.from, arrow.to) && link.cut_from_a
+                    || (link.b, link.a) == (arrow.from, arrow.to) && link.cut_from_b
+            });
+        }
         // The arrows across a healed link show that it works.
         let healed = if arrows.is_empty() {
             healed(before, after)

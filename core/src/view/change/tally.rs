@@ -256,7 +256,7 @@ fn epochs(before: &View, after: &View) -> Tally {
         heads: &["accepted", "current", "last zxid"],
         rows: after.servers.iter().filter_map(row).collect(),
         majority: None,
-        note: "An epoch is accepted first, and current after the sync.".to_owned(),
+        note: "A follower accepts an epoch before it syncs.".to_owned(),
     }
 }
 

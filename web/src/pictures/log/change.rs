@@ -71,11 +71,17 @@ pub(super) fn ghosts(view: &View, server: &ServerView, sheet: &Sheet) -> Html {
     let middle = top + height / 2.0;
     let ghost = |old: &Deleted| {
         let left = sheet.left(old.index);
-        let text = match sheet.layout {
+        // Under Zab, the column may belong to another transaction by now, so a ghost names its own.
+        let name = (old.zxid).map(|zxid| format!("{}·{} ", zxid.epoch(), zxid.counter()));
+        let room = sheet.entry - 2.0 - width(name.as_deref().unwrap_or_default(), size);
+        let operation = match sheet.layout {
             Layout::Squares => None,
-            _ => shortened(&old.operation, sheet.entry - 2.0, size),
+            _ => shortened(&old.operation, room, size),
         };
-        let text = text.unwrap_or_else(|| old.term.to_string());
+        let mut text: String = name.into_iter().chain(operation).collect();
+        if text.is_empty() {
+            text = old.term.to_string();
+        }
         let strike = format!(
             "M{} {}h{}",
             num(left + 2.0),
@@ -110,6 +116,10 @@ pub(super) fn key(view: &View, sheet: &Sheet) -> Html {
         || (view.servers.iter()).any(|server| has_new_snapshot(view, server));
     let mut gone = view.servers.iter().flat_map(|server| deleted(view, server));
     let is_open = |(server, entry): (&ServerView, &EntryView)| server.up && !entry.committed;
+    // Without a leader, a Zab server's row shows what an onlooker knows.
+    let is_inferred = |(server, entry): (&ServerView, &EntryView)| {
+        entry.committed && server.zab.is_some() && view.leader().is_none()
+    };
     let open = match view.protocol.system() {
         Some(_) => "not on disk yet",
         None if view.servers.iter().any(has_slots) => "not known to be chosen",
@@ -119,6 +129,7 @@ pub(super) fn key(view: &View, sheet: &Sheet) -> Html {
         (has_added, "added", "new"),
         (gone.any(|old| sheet.shows(old.index)), "gone", "deleted"),
         (entries().any(is_open), "", open),
+        (entries().any(is_inferred), "committed", "on a quorum"),
     ];
     let marks: Vec<_> = (marks.into_iter())
         .filter(|(is_shown, ..)| *is_shown)

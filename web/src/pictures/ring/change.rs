@@ -1,7 +1,7 @@
 //! What a step has changed, on the ring: the messages that decided it as labelled arrows, and a word beside each server
 //! whose part has changed.
 
-use quorumscope_core::ids::ServerId;
+use quorumscope_core::ids::{Endpoint, ServerId};
 use quorumscope_core::view::change::{self, Arrow, Cargo, Change, Turn, Way};
 use quorumscope_core::view::{Family, MessageView, View};
 use yew::prelude::*;
@@ -26,9 +26,9 @@ pub(super) fn hides(view: &View, message: &MessageView) -> bool {
     };
     let mut arrows = change.arrows.iter();
     let has_arrow = arrows.any(|arrow| arrow.joins(message.from, message.to));
-    // Beside arrows, only a message that a fault holds back is worth a look.
-    let is_outshone =
-        !change.arrows.is_empty() && !view.is_stalled(message) && message.family != Family::Client;
+    // Beside arrows, only the messages of clients are worth a look.
+    let is_crowding = !change.arrows.is_empty() || view.is_stalled(message);
+    let is_outshone = is_crowding && matches!(message.from, Endpoint::Server(_));
     let is_kept = message.held || view.labels.value_in(message.id).is_some();
     !is_kept && (message.family == Family::Beat || has_arrow || is_outshone)
 }

@@ -10,7 +10,7 @@ use crate::svg::geometry::{Area, Point, Segment};
 use crate::svg::lettering::width;
 
 /// The size of the letters of a note.
-pub(crate) const NOTE_LETTERS: f64 = 12.0;
+pub(crate) const NOTE_LETTERS: f64 = 12.5;
 const NOTE_HEIGHT: f64 = 18.0;
 /// The share of its way at which a message ends that has not arrived. A cut lies at the middle.
 const UNDER_WAY: f64 = 0.5;
