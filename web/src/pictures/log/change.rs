@@ -82,12 +82,10 @@ pub(super) fn ghosts(view: &View, server: &ServerView, sheet: &Sheet) -> Html {
         if text.is_empty() {
             text = old.term.to_string();
         }
-        let strike = format!(
-            "M{} {}h{}",
-            num(left + 2.0),
-            num(middle),
-            num(sheet.entry - 4.0)
-        );
+        // A level line would merge with the sign in `x = 2`.
+        let rise = 0.3 * size;
+        let start = format!("M{} {}", num(left + 2.0), num(middle + rise));
+        let strike = format!("{start}l{} {}", num(sheet.entry - 4.0), num(-2.0 * rise));
         html! {
             <g data-deleted={format!("{}:{}", server.id, old.index)}>
                 { rect("", [left, top, sheet.entry, height], 4.0) }
@@ -146,5 +144,5 @@ pub(super) fn key(view: &View, sheet: &Sheet) -> Html {
         1 | 2 => Some(format!("number = {era}")),
         _ => None,
     };
-    html! { <>{ for marks }{ numbers }</> }
+    html! { <>{ for marks }{ for numbers.map(|words| html! { <span>{ words }</span> }) }</> }
 }

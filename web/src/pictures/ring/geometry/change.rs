@@ -12,6 +12,8 @@ use crate::svg::lettering::width;
 /// The size of the letters of a note.
 pub(crate) const NOTE_LETTERS: f64 = 12.5;
 const NOTE_HEIGHT: f64 = 18.0;
+/// How many further arrows may carry the same words. More would cover a crowded ring.
+const MAX_REPEATS: usize = 2;
 /// The share of its way at which a message ends that has not arrived. A cut lies at the middle.
 const UNDER_WAY: f64 = 0.5;
 
@@ -55,13 +57,18 @@ impl Layout {
         }
         let mut placed = Changes::default();
         for (arrow, line) in change.arrows.iter().zip(lines) {
-            let mut labelled = placed.arrows.iter().flatten().flat_map(|(_, note)| note);
+            let labelled = placed.arrows.iter().flatten().flat_map(|(_, note)| note);
             let text = arrow.label();
-            let is_repeat = labelled.any(|note| note.text == text);
+            let repeats = labelled.filter(|note| note.text == text).count();
             // A short arrow would vanish behind words that stand on another one already.
+            let most = if arrow.way == Way::Arrived {
+                MAX_REPEATS
+            } else {
+                0
+            };
             let label = line
-                .filter(|_| !is_repeat || arrow.way == Way::Arrived)
-                .and_then(|line| label(&mut steps, line, text, is_repeat));
+                .filter(|_| repeats <= most)
+                .and_then(|line| label(&mut steps, line, text, repeats > 0));
             placed.arrows.push(line.map(|line| (line, label)));
         }
         // Inside the ring, the words would seem to belong to an arrow.
