@@ -2,13 +2,16 @@
 
 use std::sync::Arc;
 
-use quorumscope_core::history::{Player, Position};
+use quorumscope_core::history::{Cue, Player, Position};
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::change::Change;
 use quorumscope_core::view::{PathView, Scope, View};
 
 use super::log_window::end_of;
 use super::model::Model;
+
+/// At how many steps of a lecture the logs are measured.
+const MAX_MEASURED: usize = 24;
 
 /// The part of the run whose change is shown.
 #[derive(Clone, PartialEq, Eq)]
@@ -90,18 +93,24 @@ impl Source {
         }
     }
 
-    /// Measures the logs where the lecture's branch ends.
-    pub(crate) fn measure(&mut self, model: &Model) {
+    /// Measures the logs at the `steps` of a lecture, and where its branch ends.
+    pub(crate) fn measure(&mut self, model: &Model, steps: &[Cue]) {
         let branch = (model.number(), model.current_branch());
         if self.scale.is_some_and(|(known, _)| known == branch) {
             return;
         }
-        let mut end = model.player().clone();
-        end.go_live();
-        let mut view = end.view(&Scope::of_log(1, 0));
-        end.add_grid(&mut view, None);
+        let mut walker = model.player().clone();
+        let mut longest = 0;
+        // A repair may shorten the logs, but a long lecture has more entries than any scale shows.
+        for step in steps.iter().take(MAX_MEASURED) {
+            walker.go_to(step.at);
+            longest = longest.max(end_of(&walker.view(&Scope::of_log(1, 0))));
+        }
+        walker.go_live();
+        let mut view = walker.view(&Scope::of_log(1, 0));
+        walker.add_grid(&mut view, None);
         let scale = Scale {
-            end: end_of(&view),
+            end: longest.max(end_of(&view)),
             keys: view.labels.applied_keys(),
         };
         self.scale = Some((branch, scale));

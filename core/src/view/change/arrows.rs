@@ -88,7 +88,7 @@ impl Arrow {
             Cargo::Refusal(VoteRefusal::StaleTerm { .. }) => "no: old term",
             Cargo::Refusal(VoteRefusal::AlreadyVoted { .. }) => "no: has voted",
             Cargo::Refusal(VoteRefusal::HearsLeader { .. }) => "no: has a leader",
-            Cargo::Refusal(VoteRefusal::LogNotUpToDate { .. }) => "no: log behind",
+            Cargo::Refusal(VoteRefusal::LogNotUpToDate { .. }) => "no: your log lags",
             Cargo::Refusal(VoteRefusal::LowerPriority { .. }) => "no: priority",
             Cargo::Stored => "stored",
             Cargo::Commit => "commit",
@@ -142,15 +142,16 @@ impl Arrow {
     /// Of the arrows between two servers, the one with the highest rank is drawn.
     fn rank(&self, subject: Option<Subject>) -> (bool, u8) {
         let rank = match self.cargo {
-            Cargo::Vote(false) | Cargo::Refusal(_) if subject == Some(Subject::Votes) => 11,
+            Cargo::Vote(false) if subject == Some(Subject::Votes) => 12,
+            Cargo::Refusal(_) if subject == Some(Subject::Votes) => 11,
             Cargo::Canvass(false) if subject == Some(Subject::Votes) => 10,
             Cargo::Epoch(_) if subject == Some(Subject::Epochs) => 11,
             Cargo::Snapshot => 10,
             Cargo::Other(kind, _) if kind.row().purpose == Purpose::Recovery => 10,
             Cargo::Entries(..) => 8,
             Cargo::LaterTerm(_) | Cargo::Rejection | Cargo::Chunk => 7,
-            Cargo::Epoch(_) => 6,
-            Cargo::Vote(false) | Cargo::Refusal(_) => 5,
+            Cargo::Epoch(_) | Cargo::Vote(false) => 6,
+            Cargo::Refusal(_) => 5,
             Cargo::Stored | Cargo::Canvass(false) | Cargo::Other(_, false) => 4,
             Cargo::Vote(true) | Cargo::Answer | Cargo::Other(..) => 3,
             Cargo::Canvass(true) => 2,
@@ -264,10 +265,11 @@ fn cargo(stretch: &Stretch<'_>, message: &Message) -> Option<Cargo> {
     let handled = message.receiver().map(|moment| &moments[moment]);
     let effects = || handled.into_iter().flat_map(facts_of);
     let has = |kind| handled.is_some_and(|moment| moment.has(kind));
-    let appended = handled.and_then(|moment| {
-        let mut gists = moment.facts.iter().map(|(_, gist)| gist);
-        gists.find(|gist| gist.kind == FactKind::Append)?.positions
-    });
+    // A follower reports the entries of each term separately.
+    let gists = handled.into_iter().flat_map(|moment| &moment.facts);
+    let appended = gists
+        .filter_map(|(_, gist)| gist.positions.filter(|_| gist.kind == FactKind::Append))
+        .reduce(|(first, _), (_, last)| (first, last));
     if let Some((first, last)) = appended {
         return Some(Cargo::Entries(first, last));
     }

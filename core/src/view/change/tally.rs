@@ -1,11 +1,12 @@
 //! The votes of an election, the epochs of Zab's discovery, or the members in a reconfiguration, as rows of chips.
 
-use super::{Stretch, facts_of};
+use super::Stretch;
 use crate::gist::FactKind;
 use crate::ids::{Endpoint, ServerId};
+use crate::raft::MessageKind::RequestVoteReply;
 use crate::raft::RaftFact;
 use crate::sentence::{listed, verb};
-use crate::sim::Fact;
+use crate::sim::{BodyKind, Fact};
 use crate::sorting::distinct;
 use crate::view::poll::groups;
 use crate::view::{ServerView, View, ZabView};
@@ -144,14 +145,13 @@ fn raft_votes(stretch: &Stretch<'_>, after: &View) -> Option<Tally> {
             let Some((candidate, chips)) = row.filter(|_| gist.kind == FactKind::Vote) else {
                 continue;
             };
-            // The reply waits for the voter's disk, so a later moment sends it.
-            let mut later = trace.moments[place..].iter();
-            let has_arrived = later.any(|moment| {
-                moment.at == Some((*candidate).into())
-                    && facts_of(moment).any(|fact| counts_vote(fact, server))
+            let has_arrived = trace.messages.iter().any(|reply| {
+                (reply.kind, reply.says_yes) == (BodyKind::Raft(RequestVoteReply), true)
+                    && (reply.from, reply.to) == (server.into(), (*candidate).into())
+                    && reply.sender >= Some(place)
+                    && reply.receiver().is_some()
             });
-            let has_won = after.servers[candidate.position()].leads();
-            let state = if has_arrived || has_won && chips.len() >= needed(after, *candidate) {
+            let state = if has_arrived {
                 ChipState::Kept
             } else {
                 ChipState::Open
@@ -163,10 +163,6 @@ fn raft_votes(stretch: &Stretch<'_>, after: &View) -> Option<Tally> {
         }
     }
     votes(format!("Votes in term {term}"), rows, after)
-}
-
-fn counts_vote(fact: &Fact, voter: ServerId) -> bool {
-    matches!(*fact, Fact::Raft(RaftFact::VoteReceived { from, granted: true, .. }) if from == voter)
 }
 
 fn zab_votes(after: &View) -> Option<Tally> {

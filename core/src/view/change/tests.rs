@@ -64,6 +64,13 @@ fn a_split_vote_has_its_tally_and_one_arrow_for_the_rivals() {
 }
 
 #[test]
+fn an_arrow_names_the_entries_of_all_terms() {
+    let lines = "isolate S3; request S1; until S1 committed 2; timeout S2; until S2 committed 3; crash S3; heal all";
+    let (change, _) = change(&format!("{LED}; {lines}"), "restart S3; wait 100ms");
+    assert_eq!(arrows(&change), ["S2>S3 entries 2, 3"]);
+}
+
+#[test]
 fn a_vote_that_is_lost_does_not_count() {
     let (change, _) = change("servers 3|cut S2 -> S1; cut S1 S3", "timeout S1; wait 40ms");
     let chips = &change.tally.unwrap().rows[0].chips;
@@ -75,7 +82,7 @@ fn a_vote_that_is_lost_does_not_count() {
 fn the_logs_stay_when_they_decide_an_election() {
     let before = format!("{LED}; isolate S3; request S1; until S1 committed 2; crash S1; heal all");
     let (change, _) = change(&before, "timeout S3; wait 40ms");
-    assert_eq!(arrows(&change), ["S2>S3 no: log behind"]);
+    assert_eq!(arrows(&change), ["S2>S3 no: your log lags"]);
     assert_eq!(change.tally, None);
 }
 

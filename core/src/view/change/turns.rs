@@ -5,6 +5,7 @@ use crate::ids::ServerId;
 use crate::raft::{CampaignFact, RaftFact, SnapshotFact};
 use crate::server::ServerRole;
 use crate::sim::{Fact, WorldFact};
+use crate::spec::Ability;
 use crate::view::{ServerView, ViolationView};
 use crate::zab::ZabFact;
 
@@ -20,6 +21,7 @@ pub enum Turn {
     Resumed,
     Campaigned,
     Elected,
+    BecameMaster,
     SteppedDown,
     Wiped,
     TookSnapshot,
@@ -49,7 +51,14 @@ impl Turn {
         match (before.up, after.up) {
             _ if told == Some(Self::Wiped) => told,
             (true, false) => Some(Self::Crashed),
-            _ if after.leads() && !(before.leads() && has_same_term) => Some(Self::Elected),
+            _ if after.leads() && !(before.leads() && has_same_term) => {
+                let has_master = after.protocol.has(Ability::Slots);
+                Some(if has_master {
+                    Self::BecameMaster
+                } else {
+                    Self::Elected
+                })
+            }
             (_, true) if told == Some(Self::Restarted) || !before.up => Some(Self::Restarted),
             _ if before.leads() && !after.leads() => Some(Self::SteppedDown),
             _ if after.paused && !before.paused => Some(Self::Paused),
@@ -94,6 +103,7 @@ impl Turn {
             Self::Resumed => "resumes",
             Self::Campaigned => "new election",
             Self::Elected => "new leader",
+            Self::BecameMaster => "new master",
             Self::SteppedDown => "steps down",
             Self::Wiped => "loses its disk",
             Self::TookSnapshot => "takes a snapshot",

@@ -9,10 +9,11 @@ use crate::state::model::Model;
 
 impl<P: Pictures> Controller<P> {
     pub(super) fn mark_change(&mut self, model: &Model, view: &mut View) {
-        if FULL && self.presenting.lecture.is_some() {
-            self.change.measure(model);
-        } else {
-            self.change.forget_scale();
+        match &self.presenting.lecture {
+            // On the lecturer's own branch, the steps lie elsewhere.
+            Some(lecture) if FULL && !lecture.is_followed(model) => self.change.measure(model, &[]),
+            Some(lecture) if FULL => self.change.measure(model, &lecture.steps),
+            _ => self.change.forget_scale(),
         }
         // A service with a scene of its own draws its own arrows, and two runs side by side share their steps.
         if view.scene.is_some() || self.beside.is_some() {

@@ -114,7 +114,7 @@ fn a_refused_candidate_has_a_slide_that_shows_the_refusal() {
             said.extend(page.attribute("[data-decides='S2->S3']", "data-says"));
         }
     });
-    assert_eq!(said, ["no: log behind"]);
+    assert_eq!(said, ["no: your log lags"]);
 }
 
 #[test]
