@@ -8,6 +8,7 @@ use super::parse::cursor::Cursor;
 use super::parse::lexer::Quoted;
 use super::parse::step::slide;
 use super::{Names, Step, parse, parse_line};
+use crate::sorting::distinct;
 use crate::time::Time;
 
 /// The title of a lecture, and the steps that it skips or rewords.
@@ -20,7 +21,7 @@ pub struct Deck {
 
 /// Names a step by its end, so that an edit never moves to another step when earlier steps come or go.
 #[doc(hidden)]
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Slide {
     pub time: Time,
     /// Its place among the steps that end at that time, from 1.
@@ -61,6 +62,13 @@ impl Deck {
     pub fn edit_of(&self, slide: Slide) -> Option<&SlideEdit> {
         let found = self.edits.iter().find(|(own, _)| *own == slide);
         found.map(|(_, edit)| edit)
+    }
+
+    /// The steps that have words of their own, in the order of the run.
+    pub fn reworded(&self) -> Vec<Slide> {
+        let edits = self.edits.iter();
+        let worded = edits.filter(|(_, edit)| *edit != SlideEdit::Skip);
+        distinct(worded.map(|(slide, _)| *slide))
     }
 
     /// Without an edit, the step is as the run gives it.

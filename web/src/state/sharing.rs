@@ -39,7 +39,7 @@ impl Sharing {
             of: (model.number(), model.current_branch()),
             figure: figure_settings(desk, view, inside),
             run: Fixed::new(model.player().clone()),
-            deck: model.deck(),
+            deck: super::lecture::deck_of_link(model),
             has_companions: !model.companions().is_empty(),
         }
     }

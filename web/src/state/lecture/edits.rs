@@ -1,9 +1,9 @@
 //! A lecturer's changes to a lecture: its title, and the steps that it skips or rewords.
 
-use quorumscope_core::history::Cue;
-use quorumscope_core::script::{Slide, SlideEdit};
+use quorumscope_core::history::{Cue, Storyboard};
+use quorumscope_core::script::{Deck, Slide, SlideEdit};
 
-use super::Lecture;
+use super::{Lecture, ToldStep};
 use crate::state::model::Model;
 
 /// A change to the lecture, or to the step that is shown.
@@ -27,6 +27,64 @@ fn slides(steps: &[Cue]) -> impl Iterator<Item = Slide> {
             number,
         })
     })
+}
+
+/// Adds a step for each reworded slide that the run lacks, so that a lecturer's words are never dropped.
+pub(super) fn add_missing(model: &Model, steps: &mut Vec<Cue>) {
+    let player = model.player();
+    let mut missing = model.deck().reworded();
+    missing.retain(|slide| slide.time <= player.end() && slides(steps).all(|own| own != *slide));
+    let Some(last) = missing.last() else {
+        return;
+    };
+    let mut storyboard = Storyboard::new(player, last.time);
+    for slide in missing {
+        let mut step = storyboard.stop(slide.time, usize::MAX).clone();
+        let place = steps.partition_point(|own| own.at.time() <= slide.time);
+        if let Some(previous) = steps[..place].last() {
+            step.from = step.from.max(previous.at);
+        }
+        if let Some(next) = steps.get_mut(place) {
+            next.from = next.from.max(step.at);
+        }
+        steps.insert(place, step);
+    }
+}
+
+/// The lines that give a link this lecture. A link has no account of its disaster, so they spell out the account's steps.
+pub(crate) fn deck_of_link(model: &Model) -> Deck {
+    let own = model.deck();
+    let player = model.player();
+    let Some(account) = model.account().filter(|_| !super::is_told(player)) else {
+        return own;
+    };
+    let account: Vec<_> = account.steps.iter().map(ToldStep::of).collect();
+    let wanted = super::of_account(player, &account);
+    let found: Vec<_> = slides(&super::of_actions(model, player.end())).collect();
+    let mut deck = Deck::default();
+    deck.title.clone_from(&own.title);
+    for slide in &found {
+        deck.set(*slide, Some(SlideEdit::Skip));
+    }
+    let mut added: Vec<Slide> = Vec::new();
+    for (slide, step) in slides(&wanted).zip(&wanted) {
+        let words = SlideEdit::Words(step.text.clone(), step.why.clone());
+        match own.edit_of(slide).cloned() {
+            Some(SlideEdit::Skip) => {}
+            // Both lectures open on the scene, which has no words of its own.
+            None if step.text.is_empty() => found
+                .iter()
+                .take(1)
+                .for_each(|first| deck.set(*first, None)),
+            edit => {
+                let earlier = found.iter().chain(&added);
+                let number = 1 + earlier.filter(|own| own.time == slide.time).count() as u64;
+                added.push(Slide { number, ..slide });
+                deck.set(Slide { number, ..slide }, edit.or(Some(words)));
+            }
+        }
+    }
+    deck
 }
 
 impl Lecture {

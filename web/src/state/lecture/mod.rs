@@ -18,7 +18,7 @@ use quorumscope_core::time::{Duration, Time};
 
 pub(crate) use self::bookmark::Bookmark;
 use self::bookmark::ToldStep;
-pub(crate) use self::edits::Edit;
+pub(crate) use self::edits::{Edit, deck_of_link};
 use super::model::Model;
 
 const INSTANT: Duration = Duration::from_micros(1);
@@ -130,6 +130,7 @@ impl Lecture {
             }
             steps = of_actions(model, begun);
         }
+        edits::add_missing(model, &mut steps);
         let player = model.player_mut();
         let last = steps.last().map_or(Time::ZERO, |step| step.at.time());
         run_until(player, player.end().max(last) + INSTANT);

@@ -618,3 +618,44 @@ fn each_demonstration_has_its_few_steps() {
     let found: Vec<_> = examples::EXAMPLES.iter().map(count).collect();
     assert_eq!(found, expected);
 }
+
+#[test]
+fn the_lecture_link_of_a_disaster_or_its_replay_has_the_same_steps_and_edits() {
+    use crate::state::lecture::Edit;
+
+    for has_rule in [false, true] {
+        let mut page = Page::still();
+        find_disaster(&mut page);
+        if has_rule {
+            page.act(Action::Disaster(crate::state::disaster::Wish::Play {
+                has_rule,
+            }));
+        }
+        page.wish(Wish::Open);
+        page.skip();
+        page.wish(Wish::Edit(Edit::Skip));
+        page.wish(Wish::LastStep);
+        page.wish(Wish::Edit(Edit::Words("Mine.".into(), String::new())));
+        page.wish(Wish::FirstStep);
+        let walk = |page: &mut Page| -> Vec<_> {
+            page.walk()
+                .into_iter()
+                .skip(1)
+                .map(|(headline, _)| headline)
+                .collect()
+        };
+        let steps = walk(&mut page);
+        assert!(
+            steps.len() > 2 && steps.last().unwrap() == "Mine.",
+            "{steps:?}"
+        );
+        let end = page.now();
+        page.wish(Wish::Leave);
+        page.push("Share");
+        let link = page.text("[data-way='Lecture link'] textarea");
+        let mut shared = Page::at(link.split_once("laboratory.html?present").unwrap().1);
+        shared.wish(Wish::Open);
+        assert_eq!(walk(&mut shared), steps);
+        assert_eq!(shared.now(), end);
+    }
+}
