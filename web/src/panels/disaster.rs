@@ -11,6 +11,7 @@ use crate::state::action::Action;
 use crate::state::disaster::{Disaster, Stage, Wish};
 use crate::state::model::Model;
 use crate::state::what_if::{Prediction, WhatIf};
+use crate::widgets::words::coded;
 
 pub(super) const UNSAFE: &str = "How the run goes wrong";
 pub(super) const CORRECT_REPLAY: &str = "Replay with the correct rule";
@@ -121,8 +122,8 @@ pub(super) fn account_steps(account: &Account, model: &Model, on: &Callback<Acti
         let time = told.time;
         let content = html! {
             <button type="button" data-deviation={(told.role == StepRole::Deviation).then_some("")} title={format!("Go to {}", clock(time))} onclick={on.reform(move |_: MouseEvent| Action::Seek(time))}>
-                <b>{ &told.text }</b>
-                { for told.reason.iter().map(|reason| html! { <small>{ " " }{ reason }</small> }) }
+                <b>{ coded(&told.text) }</b>
+                { for told.reason.iter().map(|reason| html! { <small>{ " " }{ coded(reason) }</small> }) }
             </button>
         };
         let is_ahead = time > model.player().now();

@@ -69,9 +69,9 @@ impl Naming {
         let between = if first + 1 == last { ", " } else { "–" };
         match self {
             _ if first == last => self.name_at(first),
-            Self::Index => format!("entries {first}{between}{last}"),
-            Self::Zxid => format!("up to {}", self.name_at(last)),
-            Self::Slot => format!("slots {first}{between}{last}"),
+            Self::Index if first > 0 => format!("entries {first}{between}{last}"),
+            Self::Slot if first > 0 => format!("slots {first}{between}{last}"),
+            _ => format!("up to {}", self.name_at(last)),
         }
     }
 }

@@ -320,6 +320,11 @@ impl Trace {
             .map(|message| &self.messages[*message])
     }
 
+    /// Whether it holds every event after this one.
+    pub(crate) fn begins_by(&self, event: EventId) -> bool {
+        self.before <= event
+    }
+
     /// The moment that an event belongs to, if it lies within the trace.
     pub(crate) fn moment_of(&self, event: EventId) -> Option<usize> {
         let moment = self.moments.partition_point(|moment| moment.event < event);

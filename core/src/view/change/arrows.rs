@@ -7,11 +7,13 @@ use crate::ids::{Endpoint, ServerId, Zxid};
 use crate::message_kinds::Purpose;
 use crate::raft::{self, CampaignFact, RaftFact, Role, StepDownReason, VoteRefusal};
 use crate::sim::{BodyKind, Death, Fact};
+use crate::sorting::SharedSort;
+use crate::view::View;
 use crate::view::causes::{Message, Naming, Trigger};
 use crate::zab::{self, ElectionEnd, ServerState, ZabFact};
 
-/// More arrows than these tell nothing any more. Each of nine servers can have one to its leader.
-const MAX_ARROWS: usize = 8;
+/// More arrows than these tell nothing any more. Each server of the largest ring can have one to its leader.
+const MAX_ARROWS: usize = 12;
 
 /// One or more messages from one server or client to another.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -25,7 +27,7 @@ pub struct Arrow {
     /// Whether it was on its way before the stretch, and still is. It has an arrow of its own, since others overtake it.
     is_late: bool,
     /// Whether it has arrived over a link that is cut now.
-    pub(super) is_cut_since: bool,
+    is_cut_since: bool,
     naming: Naming,
 }
 
@@ -50,7 +52,7 @@ pub enum Cargo {
     /// The term that has made a leader step down.
     LaterTerm(u64),
     Epoch(u32),
-    /// The first and the last index, slot or zxid.
+    /// The first and the last index, slot or zxid. The first is 0 if it is unknown.
     Entries(u64, u64),
     /// A confirmation that a commit has counted.
     Stored,
@@ -162,7 +164,8 @@ impl Arrow {
     }
 }
 
-pub(super) fn pick(stretch: &Stretch<'_>, subject: Option<Subject>) -> Vec<Arrow> {
+/// `end` is the cluster where the stretch ends.
+pub(super) fn pick(stretch: &Stretch<'_>, subject: Option<Subject>, end: &View) -> Vec<Arrow> {
     let mut arrows: Vec<Arrow> = zab_votes(stretch);
     let term = super::tally::contested_term(stretch);
     let messages = stretch.trace.messages.iter();
@@ -172,7 +175,7 @@ pub(super) fn pick(stretch: &Stretch<'_>, subject: Option<Subject>) -> Vec<Arrow
         let is_ballot = message.kind.row().purpose == Purpose::Election;
         !is_ballot || voted_in.is_none() || term.is_none() || voted_in == term
     });
-    for arrow in messages.filter_map(|message| arrow(stretch, message)) {
+    for arrow in messages.filter_map(|message| arrow(stretch, message, end)) {
         add(&mut arrows, arrow, subject);
     }
     // A voter's arrow to its candidate explains why it refuses the others.
@@ -189,8 +192,12 @@ pub(super) fn pick(stretch: &Stretch<'_>, subject: Option<Subject>) -> Vec<Arrow
     });
     let highest = arrows.iter().map(|arrow| arrow.tier(subject)).max();
     arrows.retain(|arrow| Some(arrow.tier(subject)) == highest);
+    arrows.shared_sort_by_key(|arrow| arrow.rank(subject));
     let surplus = arrows.len().saturating_sub(MAX_ARROWS);
-    arrows.split_off(surplus)
+    arrows.drain(..surplus);
+    // The most telling arrows get their labels first.
+    arrows.reverse();
+    arrows
 }
 
 /// Adds an arrow unless a more telling one joins the same servers.
@@ -220,12 +227,18 @@ fn add(arrows: &mut Vec<Arrow>, mut arrow: Arrow, subject: Option<Subject>) {
     arrows.push(arrow);
 }
 
-fn arrow(stretch: &Stretch<'_>, message: &Message) -> Option<Arrow> {
+fn arrow(stretch: &Stretch<'_>, message: &Message, end: &View) -> Option<Arrow> {
+    let is_cut = end.links.iter().any(|link| {
+        (link.a, link.b) == (message.from, message.to) && link.cut_from_a
+            || (link.b, link.a) == (message.from, message.to) && link.cut_from_b
+    });
     let is_inside = |moment: Option<usize>| moment.is_some_and(|at| stretch.moments.contains(&at));
     let way = match (message.receiver(), message.stop()) {
         (Some(receiver), _) => is_inside(Some(receiver)).then_some(Way::Arrived)?,
         // The cross on a crashed server says enough.
         (None, Some((_, Death::DeadServer | Death::ConnectionClosed))) => return None,
+        // A cross on a link that has healed would say that it is still cut.
+        (None, Some((_, Death::Cut))) if !is_cut => return None,
         (None, Some((moment, _))) if !is_inside(Some(moment)) => return None,
         (None, Some(_)) if message.is_lost() => Way::Stopped,
         (None, Some(_)) => Way::Waiting,
@@ -239,7 +252,7 @@ fn arrow(stretch: &Stretch<'_>, message: &Message) -> Option<Arrow> {
         way,
         is_mutual: false,
         is_late,
-        is_cut_since: false,
+        is_cut_since: is_cut,
         naming: stretch.trace.naming,
     };
     // A voter's answer waits for its disk, but the decision is the news.
@@ -271,7 +284,10 @@ fn cargo(stretch: &Stretch<'_>, message: &Message) -> Option<Cargo> {
         .filter_map(|(_, gist)| gist.positions.filter(|_| gist.kind == FactKind::Append))
         .reduce(|(first, _), (_, last)| (first, last));
     if let Some((first, last)) = appended {
-        return Some(Cargo::Entries(first, last));
+        return Some(Cargo::Entries(
+            if stretch.is_whole { first } else { 0 },
+            last,
+        ));
     }
     let later_term = effects().find_map(|fact| match fact {
         Fact::Raft(RaftFact::SteppedDown {

@@ -49,6 +49,8 @@ pub struct Change {
 struct Stretch<'a> {
     trace: &'a Trace,
     moments: Range<usize>,
+    /// Whether the trace reaches back to the start of the stretch.
+    is_whole: bool,
 }
 
 impl<'a> Stretch<'a> {
@@ -92,6 +94,7 @@ impl Change {
         let stretch = Stretch {
             trace,
             moments: first..trace.len(),
+            is_whole: trace.begins_by(start.event()),
         };
         let [before, after] = [start, end].map(ends_of_logs);
         let logs = logs::compare(&before, &after);
@@ -111,12 +114,14 @@ impl Change {
             )?;
             Some((server.id, turn))
         };
-        let mut arrows = arrows::pick(&stretch, subject);
-        for arrow in &mut arrows {
-            arrow.is_cut_since = after.links.iter().any(|link| {
-                (link.a, link.b) == (arrow.from, arrow.to) && link.cut_from_a
-                    || (link.b, link.a) == (arrow.from, arrow.to) && link.cut_from_b
-            });
+        let arrows = arrows::pick(&stretch, subject, after);
+        let mut turns: Vec<_> = after.servers.iter().filter_map(turn).collect();
+        // Once voters have answered, their arrows show who stands.
+        if arrows
+            .iter()
+            .any(|arrow| matches!(arrow.cargo, Cargo::Vote(false)))
+        {
+            turns.retain(|(_, turn)| *turn != Turn::Campaigned);
         }
         // The arrows across a healed link show that it works.
         let healed = if arrows.is_empty() {
@@ -128,7 +133,7 @@ impl Change {
             is_step: true,
             arrows,
             logs,
-            turns: after.servers.iter().filter_map(turn).collect(),
+            turns,
             healed,
             tally,
         }

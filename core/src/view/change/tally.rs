@@ -8,6 +8,7 @@ use crate::raft::RaftFact;
 use crate::sentence::{listed, verb};
 use crate::sim::{BodyKind, Fact};
 use crate::sorting::distinct;
+use crate::view::causes::Message;
 use crate::view::poll::groups;
 use crate::view::{ServerView, View, ZabView};
 use crate::zab::{Pair, ZabFact};
@@ -126,43 +127,43 @@ pub(super) fn contested_term(stretch: &Stretch<'_>) -> Option<u64> {
 }
 
 fn raft_votes(stretch: &Stretch<'_>, after: &View) -> Option<Tally> {
+    const NEVER: usize = usize::MAX;
     let term = contested_term(stretch)?;
     let trace = stretch.trace;
-    let mut rows: Vec<(ServerId, Vec<Chip>)> = Vec::new();
+    // Each candidate has its voters, with the moments at which their votes have arrived.
+    let mut candidates: Vec<(ServerId, Vec<(usize, ServerId)>)> = Vec::new();
     for (place, moment) in trace.moments.iter().enumerate() {
-        // The timers that a command sets off at once have no process of their own, but their facts do.
-        for (record, gist) in &moment.facts {
+        let facts = moment.facts.iter();
+        for (record, gist) in facts.filter(|(record, _)| term_of(&record.fact) == Some(term)) {
             let Some(Endpoint::Server(server)) = record.who else {
                 continue;
             };
-            if term_of(&record.fact) != Some(term) {
-                continue;
-            }
             if gist.kind == FactKind::Campaign {
-                rows.push((server, vec![Chip::new(&server, term, ChipState::Kept)]));
+                candidates.push((server, vec![(place, server)]));
             }
-            let row = (rows.iter_mut()).find(|(own, _)| gist.peer == Some((*own).into()));
-            let Some((candidate, chips)) = row.filter(|_| gist.kind == FactKind::Vote) else {
-                continue;
-            };
-            let has_arrived = trace.messages.iter().any(|reply| {
-                (reply.kind, reply.says_yes) == (BodyKind::Raft(RequestVoteReply), true)
-                    && (reply.from, reply.to) == (server.into(), (*candidate).into())
-                    && reply.sender >= Some(place)
-                    && reply.receiver().is_some()
-            });
-            let state = if has_arrived {
-                ChipState::Kept
-            } else {
-                ChipState::Open
-            };
-            let chip = Chip::new(&server, term, state);
-            if chips.iter().all(|old| old.text != chip.text) {
-                chips.push(chip);
+            let own = (candidates.iter_mut()).find(|(own, _)| gist.peer == Some((*own).into()));
+            if let Some((candidate, voters)) = own
+                && gist.kind == FactKind::Vote
+                && voters.iter().all(|(_, voter)| *voter != server)
+            {
+                let replies = trace.messages.iter().filter(|reply| {
+                    (reply.kind, reply.says_yes) == (BodyKind::Raft(RequestVoteReply), true)
+                        && (reply.from, reply.to) == (server.into(), (*candidate).into())
+                        && reply.sender >= Some(place)
+                });
+                let arrival = replies.filter_map(Message::receiver).min();
+                voters.push((arrival.unwrap_or(NEVER), server));
             }
         }
     }
-    votes(format!("Votes in term {term}"), rows, after)
+    let chip = |(arrival, voter): (usize, ServerId)| match arrival {
+        NEVER => Chip::new(&voter, term, ChipState::Open),
+        _ => Chip::new(&voter, term, ChipState::Kept),
+    };
+    let rows = candidates
+        .into_iter()
+        .map(|(candidate, voters)| (candidate, distinct(voters).into_iter().map(chip).collect()));
+    votes(format!("Votes in term {term}"), rows.collect(), after)
 }
 
 fn zab_votes(after: &View) -> Option<Tally> {
@@ -201,13 +202,9 @@ fn votes(title: String, rows: Vec<(ServerId, Vec<Chip>)>, after: &View) -> Optio
     } else {
         String::new()
     };
-    let row = |(candidate, mut chips): (ServerId, Vec<Chip>)| {
-        let open: Vec<_> = (chips.extract_if(.., |chip| chip.state == ChipState::Open)).collect();
-        chips.extend(open);
-        TallyRow {
-            name: format!("for {candidate}"),
-            chips,
-        }
+    let row = |(candidate, chips): (ServerId, Vec<Chip>)| TallyRow {
+        name: format!("for {candidate}"),
+        chips,
     };
     Some(Tally {
         subject: Subject::Votes,

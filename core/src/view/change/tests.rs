@@ -87,6 +87,21 @@ fn the_logs_stay_when_they_decide_an_election() {
 }
 
 #[test]
+fn a_heal_shows_its_links_and_no_message_that_the_cut_has_lost() {
+    let (change, _) = change(
+        &format!("{LED}; isolate S3"),
+        "timeout S3; wait 30ms; heal all",
+    );
+    assert_eq!((arrows(&change), change.healed.len()), (Vec::new(), 2));
+}
+
+#[test]
+fn a_wipe_outranks_the_restart_that_follows_it() {
+    let (change, _) = change(LED, "crash S3; wipe S3; restart S3");
+    assert_eq!(change.turns, [(ServerId::new(3), Turn::Wiped)]);
+}
+
+#[test]
 fn heartbeats_change_nothing() {
     let (change, _) = change(&format!("{LED}; wait 200ms"), "wait 500ms");
     assert_eq!(

@@ -1,6 +1,7 @@
 //! What has happened to each server. The ring alone shows only the state that follows.
 
 use super::Stretch;
+use crate::gist::FactKind;
 use crate::ids::ServerId;
 use crate::raft::{CampaignFact, RaftFact, SnapshotFact};
 use crate::server::ServerRole;
@@ -45,13 +46,20 @@ impl Turn {
             return Some(Self::Added);
         };
         let told = Self::of_facts(stretch, after.id);
+        let was_wiped = stretch.facts().any(
+            |fact| matches!(fact, Fact::World(WorldFact::Wiped { server }) if *server == after.id),
+        );
+        // A master of Multi-Paxos may raise its ballot without an election.
+        let mut moments = stretch.trace.moments[stretch.moments.clone()].iter();
+        let has_won = moments
+            .any(|moment| moment.at == Some(after.id.into()) && moment.has(FactKind::Victory));
         let has_same_term = before.term == after.term;
         let role = after.running_role();
         let seeks_leader = matches!(role, Some(ServerRole::Candidate | ServerRole::Looking));
         match (before.up, after.up) {
-            _ if told == Some(Self::Wiped) => told,
+            _ if was_wiped => Some(Self::Wiped),
             (true, false) => Some(Self::Crashed),
-            _ if after.leads() && !(before.leads() && has_same_term) => {
+            _ if after.leads() && (has_won || !before.leads()) => {
                 let has_master = after.protocol.has(Ability::Slots);
                 Some(if has_master {
                     Self::BecameMaster
@@ -76,7 +84,6 @@ impl Turn {
         let mut records = moments.iter().flat_map(|moment| &moment.facts).rev();
         records.find_map(|(record, _)| match record.fact {
             Fact::World(WorldFact::Restarted { server }) if server == id => Some(Self::Restarted),
-            Fact::World(WorldFact::Wiped { server }) if server == id => Some(Self::Wiped),
             _ if record.who != Some(id.into()) => None,
             Fact::Raft(RaftFact::Campaign(CampaignFact::ForgotLeader { leader })) => {
                 Some(Self::Forgot(leader))

@@ -255,7 +255,11 @@ pub(super) fn shortened(operation: &str, room: f64, size: f64) -> Option<String>
 
 /// What is drawn on the block that stands for a snapshot.
 pub(crate) fn on_snapshot(server: &ServerView) -> String {
-    format!("1–{} in a snapshot", server.snapshot.index)
+    match server.zab {
+        // Under Zab, `1–2` would read like the zxid above the column.
+        Some(_) => format!("first {} in a snapshot", server.snapshot.index),
+        None => format!("1–{} in a snapshot", server.snapshot.index),
+    }
 }
 
 #[cfg(test)]

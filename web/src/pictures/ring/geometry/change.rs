@@ -72,7 +72,7 @@ impl Layout {
             placed.arrows.push(line.map(|line| (line, label)));
         }
         // Inside the ring, the words would seem to belong to an arrow.
-        let indoors = |shape| if self.is_indoors(shape) { 80.0 } else { 0.0 };
+        let indoors = |shape| if self.is_indoors(shape) { 45.0 } else { 0.0 };
         for (server, turn) in &change.turns {
             let centre = self.place((*server).into()).unwrap_or(self.centre);
             let note = beside(
