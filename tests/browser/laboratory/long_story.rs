@@ -57,3 +57,17 @@ fn of_two_rows_of_one_event_the_clicked_one_opens() {
         assert_eq!(page.eval("$$('.told-line.open').length"), 1);
     }
 }
+
+#[test]
+fn a_new_row_leaves_the_earlier_rows_in_place() {
+    let (page, leader) = Page::led();
+    page.run("request leader");
+    page.advance(300);
+    let count = page.eval("(window.rows = $$('.told-line')).length");
+    page.run(&format!("crash {leader}"));
+    page.wait_until(&format!("$$('.told-line').length > {count}"));
+    assert_eq!(
+        page.eval("rows.filter(row => row.isConnected).length"),
+        count
+    );
+}

@@ -119,7 +119,8 @@ pub fn Story(props: &StoryProps) -> Html {
                             { for shown.set_up.iter().map(|line| html! { <code translate="no">{ line }</code> }) }
                         </details></li>
                     }
-                    { for rows }
+                    // Yew ignores the keys of a list that has a child without one, and would rebuild every row when a row comes.
+                    <>{ for rows }</>
                     { for rowless.map(|(_, path)| html! { <li key="path" class="told-line open">{ steps(None, path, props.step, &props.on) }</li> }) }
                     { for rowless_causes.map(|(_, causes)| html! {
                         <li key="causes" class="told-line open">
