@@ -31,6 +31,7 @@ mod raft;
 mod recipes;
 mod request;
 mod rest;
+mod restyling;
 mod ring;
 mod room;
 pub(crate) mod run_files;

@@ -49,6 +49,8 @@ pub(super) struct Chromium {
     pub(super) runtime: Runtime,
     /// A window that stays, so that Chromium does.
     home: WindowHandle,
+    /// Tracing slows every page down, so such a browser serves only one test.
+    is_tracing: bool,
     _driver: Driver,
 }
 
@@ -59,7 +61,13 @@ impl Chromium {
         if let Some(waiting) = idle().pop() {
             return waiting;
         }
-        let chromium = Self::start();
+        Self::with_window(None)
+    }
+
+    /// A new browser with an empty window. The driver can trace only from the start, and only the categories `traced`.
+    #[track_caller]
+    pub(super) fn with_window(traced: Option<&str>) -> Arc<Self> {
+        let chromium = Self::start(traced);
         let opened = chromium.runtime.block_on(chromium.open_window());
         opened.unwrap_or_else(|error| panic!("Chromium opens no window: {error}"));
         Arc::new(chromium)
@@ -73,20 +81,20 @@ impl Chromium {
             let blank = BLANK.address();
             self.runtime.block_on(self.empty_window(blank))
         };
-        if emptied.is_ok() {
+        if emptied.is_ok() && !self.is_tracing {
             idle().push(self.clone());
         }
     }
 
     #[track_caller]
-    fn start() -> Self {
+    fn start(traced: Option<&str>) -> Self {
         let driver = Driver::start();
         let runtime = runtime::Builder::new_current_thread()
             .enable_all()
             .build()
             .expect("a runtime without threads needs nothing");
         let mut builder = ClientBuilder::new(HttpConnector::new());
-        let builder = builder.capabilities(capabilities(driver.profile()));
+        let builder = builder.capabilities(capabilities(driver.profile(), traced));
         let started = runtime.block_on(async {
             let client = builder
                 .connect(&driver.address())
@@ -101,6 +109,7 @@ impl Chromium {
             client,
             runtime,
             home,
+            is_tracing: traced.is_some(),
             _driver: driver,
         }
     }
@@ -134,7 +143,7 @@ fn is_root() -> bool {
     id.is_ok_and(|id| id.stdout.trim_ascii() == b"0")
 }
 
-fn capabilities(profile: &Path) -> fantoccini::wd::Capabilities {
+fn capabilities(profile: &Path, traced: Option<&str>) -> fantoccini::wd::Capabilities {
     let mut flags: Vec<_> = FLAGS.map(str::to_owned).into();
     if is_root() {
         flags.push("--no-sandbox".to_owned());
@@ -144,6 +153,10 @@ fn capabilities(profile: &Path) -> fantoccini::wd::Capabilities {
         "args": flags,
         "perfLoggingPrefs": { "enableNetwork": true, "enablePage": false },
     });
+    if let Some(categories) = traced {
+        // Without `-*`, Chromium adds its usual categories, which record thousands of events a second.
+        options["perfLoggingPrefs"]["traceCategories"] = format!("-*,{categories}").into();
+    }
     if let Ok(program) = std::env::var("CHROME") {
         options["binary"] = Value::String(program);
     }

@@ -1,4 +1,4 @@
-//! What Chromium noted: console messages and requests.
+//! What Chromium noted: console messages, requests and trace events.
 
 use super::Browser;
 use fantoccini::wd::WebDriverCompatibleCommand;
@@ -71,17 +71,46 @@ impl Browser {
     /// `blob:`) are not requests.
     #[track_caller]
     pub fn requests(&self) -> Vec<String> {
-        let log = self.extension(Extension::take_log("performance"));
-        let entries = log.as_array().into_iter().flatten();
-        entries
-            .filter_map(|entry| serde_json::from_str::<Value>(entry["message"].as_str()?).ok())
-            .filter(|entry| entry["message"]["method"] == "Network.requestWillBeSent")
-            .filter_map(|entry| {
-                let url = &entry["message"]["params"]["request"]["url"];
+        let events = self.take_devtools_events();
+        events
+            .iter()
+            .filter(|event| event["method"] == "Network.requestWillBeSent")
+            .filter_map(|event| {
+                let url = &event["params"]["request"]["url"];
                 // Tests ask about files, whatever release their addresses name.
                 Some(url.as_str()?.split("?release=").next()?.to_owned())
             })
             .filter(|url| !url.starts_with("data:") && !url.starts_with("blob:"))
+            .collect()
+    }
+
+    /// How many trace events with this name a browser from [`Self::tracing`] has recorded since the last call.
+    #[track_caller]
+    pub fn count_traced(&self, name: &str) -> usize {
+        let mut count = 0;
+        // The driver hands out its log in batches, and fetches Chromium's trace only after it has handed out an empty one.
+        let mut empty_batches = 0;
+        while empty_batches < 2 {
+            let events = self.take_devtools_events();
+            empty_batches += usize::from(events.is_empty());
+            let traced = events
+                .iter()
+                .filter(|event| event["method"] == "Tracing.dataCollected");
+            count += traced
+                .filter(|event| event["params"]["name"] == name)
+                .count();
+        }
+        count
+    }
+
+    /// The events of DevTools that were not taken before, each with its `method` and `params`.
+    #[track_caller]
+    fn take_devtools_events(&self) -> Vec<Value> {
+        let log = self.extension(Extension::take_log("performance"));
+        let entries = log.as_array().into_iter().flatten();
+        entries
+            .filter_map(|entry| serde_json::from_str::<Value>(entry["message"].as_str()?).ok())
+            .map(|mut entry| entry["message"].take())
             .collect()
     }
 }

@@ -50,8 +50,19 @@ impl Browser {
     /// Opens a page in a browser whose paths are those of `site`.
     #[track_caller]
     pub fn start(site: &Site) -> Self {
+        Self::in_chromium(Chromium::take(), site)
+    }
+
+    /// The same in a new browser, which records these categories of trace events for [`Self::count_traced`].
+    #[track_caller]
+    pub fn tracing(site: &Site, categories: &str) -> Self {
+        Self::in_chromium(Chromium::with_window(Some(categories)), site)
+    }
+
+    #[track_caller]
+    fn in_chromium(chromium: Arc<Chromium>, site: &Site) -> Self {
         let browser = Self {
-            chromium: Chromium::take(),
+            chromium,
             address: site.address().to_owned(),
             has_used_devtools: AtomicBool::new(false),
         };
