@@ -128,7 +128,7 @@ pub use {
     kinds::{ClientStatus, EntryKind, RecipeStatus},
     progress::{Progress, progress_of},
     story::{News, NewsKind, words::acts::imperative_of},
-    suggest::{abbreviate, complete_suggestions, is_repetition, tried_suggestions},
+    suggest::{Trials, abbreviate, complete_suggestions, is_repetition},
     tree::is_behind,
 };
 

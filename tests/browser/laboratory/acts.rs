@@ -34,6 +34,7 @@ fn suggestions_stay_under_the_pointer_and_one_that_no_longer_applies_does_nothin
     const LABELS: &str = "$$('[data-try]').map(button => button.textContent)";
     let (page, leader) = Page::led();
     page.run("client A open S2");
+    page.wait_until("await afterFrames(2) && !$('.tries[aria-busy]')");
     let cut_off = format!("[data-try='isolate {leader}']");
     page.hover(&cut_off);
     let labels = page.eval(LABELS);

@@ -11,10 +11,18 @@ use crate::state::action::Action;
 use crate::state::tries::still_applies;
 
 /// What keeps the buttons as they are.
-#[derive(Clone, Copy, PartialEq, Default)]
+#[derive(Default)]
 struct Hold {
     by_pointer: bool,
     by_focus: bool,
+    /// Whether a button was pressed, and the list that follows has yet to come. A pointer that trembles must not keep it away.
+    has_chosen: bool,
+}
+
+impl Hold {
+    const fn holds(&self) -> bool {
+        self.by_focus || self.by_pointer && !self.has_chosen
+    }
 }
 
 /// A click leaves the focus on its button, and that must not hold the buttons after the pointer has left.
@@ -25,7 +33,8 @@ fn is_by_keyboard(event: &FocusEvent) -> bool {
         .unwrap_or(true)
 }
 
-/// The suggestions. While the pointer or the keyboard's focus is on them they stay, and one that no longer applies is disabled.
+/// The suggestions. They stay while the pointer or the keyboard's focus is on them, and while the next list is being made.
+/// One that no longer applies is disabled.
 #[function_component]
 pub fn Tries(props: &StateProps) -> Html {
     let (view, current) = (&props.shown.view, &props.shown.suggestions);
@@ -34,8 +43,10 @@ pub fn Tries(props: &StateProps) -> Html {
     let offered = use_mut_ref(|| props.shown.clone());
     let redraw = use_force_update();
     let mut offered = offered.borrow_mut();
-    if *hold.borrow() == Hold::default() {
+    let is_busy = props.shown.awaits_suggestions;
+    if !is_busy && (offered.awaits_suggestions || !hold.borrow().holds()) {
         *offered = props.shown.clone();
+        hold.borrow_mut().has_chosen = false;
     }
     let (shown, then) = (&offered.suggestions, &offered.view);
     let leader = offers::leader(view).map(|leader| leader.id.to_string());
@@ -53,6 +64,7 @@ pub fn Tries(props: &StateProps) -> Html {
             if applies {
                 // The pointer has made its choice, so it holds nothing until it moves again.
                 hold.borrow_mut().by_pointer = false;
+                hold.borrow_mut().has_chosen = true;
                 on.emit(Action::Try(line.lines().map(str::to_owned).collect()));
             }
         };
@@ -86,7 +98,7 @@ pub fn Tries(props: &StateProps) -> Html {
         }
     };
     html! {
-        <div class="tries" role="group" aria-label="Try next" ref={list}
+        <div class="tries" role="group" aria-label="Try next" aria-busy={is_busy.then_some("true")} ref={list}
             onpointermove={point.reform(|_| true)} onpointerdown={point.reform(|_| true)} onpointerleave={point.reform(|_| false)}
             onfocusin={focus.reform(|event: FocusEvent| is_by_keyboard(&event))} {onfocusout}>
             <span>{ "Try" }</span>

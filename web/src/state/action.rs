@@ -222,6 +222,8 @@ pub enum Timer {
     Replay,
     /// Do the next slice of the search for a disaster.
     Search,
+    /// Try the next idea for the suggestions.
+    Suggest,
 }
 
 impl Action {

@@ -62,6 +62,8 @@ pub struct Snapshot {
     pub state: Vec<Sentence>,
     /// What to try next.
     pub suggestions: Vec<Suggestion>,
+    /// Whether that list is empty because a new one is being made.
+    pub(crate) awaits_suggestions: bool,
     /// The example that the run began with.
     pub(crate) example: Option<Progress>,
     /// The commands of that example's set-up, if the story folds them into its first row.
@@ -181,6 +183,7 @@ impl Snapshot {
         if self.has_open_question {
             candidates.push(headline::before_answer(model.player()));
             self.suggestions.clear();
+            self.awaits_suggestions = false;
             self.story.clear();
             self.episodes = Rc::default();
             self.why = None;
@@ -224,6 +227,7 @@ fn plain(player: &Player, view: &Rc<View>) -> Snapshot {
         live: player.is_live(),
         state: Vec::new(),
         suggestions: Vec::new(),
+        awaits_suggestions: false,
         example: None,
         set_up: Vec::new(),
         leads_with_harm: false,

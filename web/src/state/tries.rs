@@ -5,7 +5,8 @@ use std::rc::Rc;
 
 use quorumscope_core::ids::{Endpoint, ServerId};
 use quorumscope_core::server::ServerRole;
-use quorumscope_core::view::{ClientView, Sentence, ServerView, Suggestion, View};
+use quorumscope_core::sim::World;
+use quorumscope_core::view::{ClientView, Sentence, ServerView, Suggestion, Trials, View};
 
 use crate::input::intent::spoken_of;
 use crate::menus::{cluster, offers};
@@ -23,6 +24,8 @@ pub(crate) struct Suggested {
     at: f64,
     /// The cluster at that time.
     view: Option<Rc<View>>,
+    /// The search for the list, until it has ended.
+    trials: Option<Trials>,
     acts: Vec<Suggestion>,
     /// How many commands the run had done at the last look.
     commands: usize,
@@ -36,15 +39,20 @@ impl Suggested {
         }
     }
 
-    /// The suggestions that apply now. `make` is asked for a new list when the situation has changed.
-    pub(crate) fn take(
+    /// The suggestions that applied at the last look, unless a new list is being made.
+    pub(crate) fn acts(&self) -> Option<&[Suggestion]> {
+        self.trials.is_none().then_some(&self.acts)
+    }
+
+    /// Drops the suggestions that no longer apply, and begins a new list when the situation has changed.
+    pub(crate) fn follow(
         &mut self,
+        world: &World,
         view: &Rc<View>,
         state: &[Sentence],
         is_playing: bool,
         now: f64,
-        make: impl FnOnce() -> Vec<Suggestion>,
-    ) -> Vec<Suggestion> {
+    ) {
         let offered = self.acts.len();
         if let Some(then) = &self.view {
             self.acts.retain(|act| still_applies(act, then, view));
@@ -57,18 +65,29 @@ impl Suggested {
         let leader = offers::leader(view).map(|leader| leader.id);
         let rests = is_playing && leader == self.leader && now - self.at < STAY_MS;
         if situation != self.situation && !rests {
-            let mut acts = make();
-            acts.retain(|act| has_effect(&act.line, view));
             *self = Self {
                 situation,
                 leader,
                 at: now,
                 view: Some(view.clone()),
-                acts,
+                trials: Some(Trials::new(world)),
+                acts: Vec::new(),
                 commands: self.commands,
             };
         }
-        self.acts.clone()
+    }
+
+    /// Tries one idea for the new list. After the last idea, `adapt` gets the list and the cluster that it was made for.
+    pub(crate) fn try_next(
+        &mut self,
+        adapt: impl FnOnce(Vec<Suggestion>, &View) -> Vec<Suggestion>,
+    ) {
+        let found = self.trials.as_mut().and_then(Trials::try_next);
+        if let Some((found, view)) = found.zip(self.view.as_ref()) {
+            self.trials = None;
+            self.acts = adapt(found, view);
+            self.acts.retain(|act| has_effect(&act.line, view));
+        }
     }
 }
 

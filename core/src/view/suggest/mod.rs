@@ -9,24 +9,17 @@ mod ideas;
 mod repairs;
 #[cfg(test)]
 mod tests;
+mod trials;
 
 use serde::Serialize;
 
 pub use self::clients::abbreviate;
-use super::state::{SHOWN, state_of};
+pub use self::trials::Trials;
 use super::{CoordinationView, Extent, Scope, View, coordination_with};
 use crate::script::{ClientAction, Command, Names, Operation, Step, execute, parse_line_with};
-use crate::sentence::Urgency;
 use crate::sim::World;
 use crate::sorted::SortedSet;
-use crate::time::Duration;
 use crate::zookeeper::CreateMode;
-
-/// How soon the state line says something new.
-const SOON: Duration = Duration::from_millis(2_000);
-
-/// How often one looks at it meanwhile: less than the time that a message takes.
-const STRIDE: Duration = Duration::from_millis(4);
 
 /// How many acts are suggested at once, at most.
 const MOST: usize = 3;
@@ -116,57 +109,11 @@ fn plain_acts(world: &World) -> Vec<Suggestion> {
 }
 
 /// The ideas that make news on a copy of the world.
-pub fn tried_suggestions(world: &World) -> Vec<Suggestion> {
-    if let Some(load) = world.load() {
-        return super::load::suggestions(world, load);
-    }
-    let mut world = world.clone();
-    world.observe(false);
-    let mut untouched = SortedSet::new();
-    listen(&mut world.clone(), |news| {
-        untouched.insert(news);
-        true
-    });
-    // A request shows in the logs, even if the state line mentions it only in passing.
-    let request = ideas::first_request(&world);
-    let makes_news = |idea: &Suggestion| {
-        let mut tried = world.clone();
-        if !carry_out(&mut tried, &idea.line) {
-            return false;
-        }
-        let mut is_new = request.as_ref() == Some(idea);
-        listen(&mut tried, |news| {
-            is_new |= !untouched.contains(&news);
-            !is_new
-        });
-        is_new
-    };
-    let ideas = super::file_server::ideas(&world)
-        .into_iter()
-        .chain(ideas::of(&world));
-    // Several sources may propose the same act under different labels.
-    let mut lines = SortedSet::new();
-    let ideas = ideas.filter(|idea| lines.insert(idea.line.clone()));
-    ideas.filter(makes_news).take(MOST).collect()
-}
-
-/// Lets time pass and hears what a screen would show, until `hear` has enough. The first sentence counts
-/// twice: that it has become the first is news, too.
-fn listen(world: &mut World, mut hear: impl FnMut((bool, String)) -> bool) {
-    let end = world.now() + SOON;
-    while world.now() < end {
-        let before = world.event();
-        world.run_until(world.now() + STRIDE);
-        if world.event() == before {
-            continue;
-        }
-        let shown = state_of(world).into_iter().take(SHOWN).enumerate();
-        for (place, sentence) in shown {
-            let is_lasting = sentence.urgency != Urgency::Passing;
-            let news = sentence.news();
-            if is_lasting && !(hear((place == 0, news.clone())) && hear((false, news))) {
-                return;
-            }
+fn tried_suggestions(world: &World) -> Vec<Suggestion> {
+    let mut trials = Trials::new(world);
+    loop {
+        if let Some(found) = trials.try_next() {
+            return found;
         }
     }
 }

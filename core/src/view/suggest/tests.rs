@@ -2,11 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use super::trials::SOON;
 use super::*;
 use crate::base::sample;
 use crate::history::Player;
 use crate::server::Protocol;
+use crate::time::Duration;
 use crate::view::state::wander::Wander;
+use crate::view::state::{SHOWN, state_of};
 
 /// What is said first, and what is said at all, while time passes.
 fn said(world: &World) -> BTreeSet<(bool, String)> {

@@ -6,8 +6,8 @@ use quorumscope_core::experiments::has_load;
 use quorumscope_core::script::Setting;
 use quorumscope_core::view::form::Form;
 use quorumscope_core::view::{
-    Extent, Suggestion, View, complete_suggestions, coordination_with, is_repetition,
-    parameters_of, revisions_with, tried_suggestions,
+    CoordinationView, Extent, Suggestion, View, complete_suggestions, coordination_with,
+    is_repetition, parameters_of, revisions_with,
 };
 
 use super::{Controller, Host, Pictures};
@@ -17,7 +17,7 @@ use crate::input::intent::Target;
 use crate::menus::data::{self, VersionsRead};
 use crate::menus::split::Sides;
 use crate::menus::{cluster, offers};
-use crate::state::action::Tab;
+use crate::state::action::{Tab, Timer};
 use crate::state::desk::Dialog;
 use crate::state::headline::{self, Candidate, Ranked, Source};
 use crate::state::model::Model;
@@ -79,28 +79,48 @@ impl<P: Pictures> Controller<P> {
         self.pane_attribute = attribute;
     }
 
-    /// What to try next.
-    pub(super) fn suggest(
-        &mut self,
-        model: &Model,
-        host: &impl Host,
-        taken: &Snapshot,
-    ) -> Vec<Suggestion> {
-        let make = || {
-            let mut acts = tried_suggestions(model.player().world());
+    /// Adds what to try next to a snapshot. A new list is made in timer slices, so that no frame and no click waits for it.
+    pub(super) fn suggest(&mut self, model: &Model, host: &impl Host, taken: &mut Snapshot) {
+        let (player, is_playing) = (model.player(), model.playback.playing);
+        self.suggested.note_commands(player.commands_done());
+        (self.suggested).follow(
+            player.world(),
+            &self.view,
+            &taken.state,
+            is_playing,
+            host.clock(),
+        );
+        if let Some(acts) = self.suggested.acts() {
+            taken.suggestions = acts.to_vec();
+        } else {
+            taken.awaits_suggestions = true;
+            self.start_timer(Timer::Suggest, 0.0);
+        }
+    }
+
+    /// Does one slice of a new list of suggestions. Returns whether the page has to be refreshed for that list.
+    pub(super) fn try_next_idea(&mut self, model: &Model) -> bool {
+        // Only a timer that has outlived its trials finds a list here.
+        if self.suggested.acts().is_some() {
+            return false;
+        }
+        self.suggested.try_next(|mut acts, view| {
             if let Some(beside) = self.beside.as_ref().filter(|_| model.is_compared()) {
                 acts = complete_suggestions(model.player().world(), None, acts);
                 acts.retain(|act| beside.understands(&act.line));
                 for act in &mut acts {
-                    beside::for_both(act, &self.view);
+                    beside::for_both(act, view);
                 }
                 acts.dedup_by(|one, other| one.line == other.line);
             }
             acts
-        };
-        let (is_playing, now) = (model.playback.playing, host.clock());
-        self.suggested.note_commands(model.player().commands_done());
-        (self.suggested).take(&self.view, &taken.state, is_playing, now, make)
+        });
+        if self.suggested.acts().is_none() {
+            self.start_timer(Timer::Suggest, 0.0);
+            return false;
+        }
+        // A run that plays is refreshed soon anyway.
+        !model.playback.playing
     }
 
     /// The pictures that are shown besides the ring and the log.
@@ -251,33 +271,37 @@ impl<P: Pictures> Controller<P> {
         }
     }
 
+    /// Adds the ideas that need no trial to the `tried` ones, and takes out those that the reader does not need.
+    fn ideas_to_offer(
+        &self,
+        model: &Model,
+        cards: Option<&CoordinationView>,
+        tried: Vec<Suggestion>,
+    ) -> Vec<Suggestion> {
+        let player = model.player();
+        let mut ideas = complete_suggestions(player.world(), cards, tried);
+        if let Some(last) = player.commands()[..player.commands_done()].last() {
+            ideas.retain(|idea| !is_repetition(player.world(), idea, &last.command));
+        }
+        if self.desk.in_clients_view {
+            // A request has no client, so this view would show little of it.
+            ideas.retain(|idea| idea.line != "request leader");
+        }
+        if offers::has_znodes(&self.view) {
+            drop_repeats(&mut ideas, &self.view, player.commands().is_empty());
+        }
+        ideas
+    }
+
     /// Adds the service's data to a snapshot. Returns the service's state line, if it has one.
     fn take_store(&self, model: &Model, taken: &mut Snapshot) -> Option<Candidate> {
         let (world, view) = (model.player().world(), &*self.view);
         let has_cards =
             offers::is_chubby(view) || offers::has_znodes(view) && !view.clients.is_empty();
         let cards = has_cards.then(|| coordination_with(world, Extent::List));
-        taken.suggestions = complete_suggestions(
-            world,
-            cards.as_ref(),
-            std::mem::take(&mut taken.suggestions),
-        );
-        let player = model.player();
-        if let Some(last) = player.commands()[..player.commands_done()].last() {
-            (taken.suggestions).retain(|idea| !is_repetition(world, idea, &last.command));
-        }
-        if self.desk.in_clients_view {
-            // A request has no client, so this view would show little of it.
-            taken
-                .suggestions
-                .retain(|idea| idea.line != "request leader");
-        }
-        if offers::has_znodes(view) {
-            drop_repeats(
-                &mut taken.suggestions,
-                view,
-                model.player().commands().is_empty(),
-            );
+        if !taken.awaits_suggestions {
+            let tried = std::mem::take(&mut taken.suggestions);
+            taken.suggestions = self.ideas_to_offer(model, cards.as_ref(), tried);
         }
         let (store, state) = match cards {
             Some(cell) if offers::is_chubby(view) => {

@@ -284,6 +284,7 @@ impl<P: Pictures> Controller<P> {
                 true
             }
             Timer::Search => self.continue_search(model, host),
+            Timer::Suggest => self.try_next_idea(model),
         };
         if has_news {
             self.refresh(model, host)

@@ -49,7 +49,7 @@ impl<P: Pictures> Controller<P> {
                 taken = beside.complete(model, &self.desk, taken);
             }
             if is_laboratory {
-                taken.suggestions = self.suggest(model, host, &taken);
+                self.suggest(model, host, &mut taken);
             }
             self.take_parameters(model);
             self.take_pictures(model, P::take);

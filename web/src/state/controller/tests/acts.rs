@@ -1,7 +1,8 @@
 //! The acts below the ring, and the suggestions under "Try".
 
 use super::page::Page;
-use crate::state::action::{Action, Request};
+use crate::state::action::{Action, Request, Timer};
+use crate::state::controller::{Effect, Input};
 
 /// The lines of the suggestions that can be pressed.
 fn offered(page: &Page) -> Vec<&str> {
@@ -43,6 +44,28 @@ fn no_suggestion_lets_a_candidate_stand_or_restarts_a_running_server() {
             && !offered.contains("restart"),
         "{offered}"
     );
+}
+
+#[test]
+fn suggestions_are_tried_in_timer_slices_and_not_with_the_act() {
+    /// Returns whether the controller asks for a slice after this input.
+    fn asks_for_slice(page: &mut Page, input: Input) -> bool {
+        let (_, effects) = (page.screen.controller).handle(&mut page.model, &page.host, input);
+        effects.contains(&Effect::StartTimer(Timer::Suggest, 0.0))
+    }
+    let (mut page, _) = Page::led();
+    page.advance(300);
+    page.model.run("client A create /app").unwrap();
+    let mut slices = 0;
+    let mut input = Input::Poked;
+    while asks_for_slice(&mut page, input) {
+        assert!(page.screen.snapshot.awaits_suggestions);
+        input = Input::Do(Action::Timeout(Timer::Suggest));
+        slices += 1;
+    }
+    // One slice lets the untouched cluster run, and each further one tries an idea.
+    assert!(slices > 2, "{slices} slices");
+    assert!(!page.screen.snapshot.suggestions.is_empty());
 }
 
 #[test]
