@@ -30,7 +30,7 @@ pub(crate) struct Deed {
     /// `crashed S3`, which follows the actor.
     pub(crate) past: String,
     pub(crate) effect: Effect,
-    /// A few words for the button of a step, if the act changes the network.
+    /// A few words for the button of a step, if the act concerns no single process.
     pub(crate) label: Option<&'static str>,
 }
 
@@ -76,7 +76,7 @@ impl Deed {
         }
     }
 
-    fn labelled(self, label: &'static str) -> Self {
+    pub(crate) fn labelled(self, label: &'static str) -> Self {
         Self {
             label: Some(label),
             ..self

@@ -187,6 +187,10 @@ impl<'a> Rows<'a> {
                 }
                 continue;
             }
+            if is_own && matches!(timed.command, Command::Timers(_)) {
+                add(Act::Command(&timed.command), Vec::new());
+                continue;
+            }
             for (record, gist) in &trace.moments[moment].facts {
                 let act = match &record.fact {
                     Fact::World(WorldFact::AskedWhilePaused { .. }) => None,

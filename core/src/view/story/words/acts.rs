@@ -43,7 +43,7 @@ const fn is_set_up(command: &Command) -> bool {
     )
 }
 
-fn deed(command: &Command) -> Deed {
+pub(super) fn deed(command: &Command) -> Deed {
     let deed = (fact_of(command).and_then(|fact| fact.deed()))
         .or_else(|| to_client(command))
         .or_else(|| to_servers(command))
@@ -177,7 +177,7 @@ fn to_servers(command: &Command) -> Option<Deed> {
                 Timers::Spread => (("spread out", "spread out"), "spread out"),
             };
             let clause = format!("the election timers are {state}");
-            Deed::new(tenses, "the election timers", clause)
+            Deed::new(tenses, "the election timers", clause).labelled("Timers")
         }
         Command::Snapshot { server } => Deed::asking(server, "take a snapshot"),
         Command::CopyZnode { server, path } => {

@@ -50,6 +50,8 @@ pub(crate) enum Act<'a> {
     /// The flag says that the same client has just made another call.
     Call(ClientId, &'a Command, bool),
     Write(&'a DirectWrite),
+    /// A command whose facts are only its means, such as the timers that `align timers` sets.
+    Command(&'a Command),
     World(&'a WorldFact),
 }
 
@@ -57,6 +59,7 @@ impl Act<'_> {
     fn deed(&self) -> Option<Deed> {
         match self {
             Self::Call(..) | Self::Write(_) => None,
+            Self::Command(command) => Some(super::acts::deed(command)),
             Self::World(fact) => fact.deed(),
         }
     }
@@ -83,7 +86,7 @@ impl Act<'_> {
             Self::Call(client, ..) => Some(((*client).into(), ("calls", "call"))),
             Self::Write(write) => Some((write.server.into(), asked)),
             Self::World(WorldFact::Requested { who, .. }) => Some((*who, asked)),
-            Self::World(_) => self.process(),
+            Self::World(_) | Self::Command(_) => self.process(),
         }
     }
 
@@ -99,6 +102,7 @@ impl Act<'_> {
                 format!("{client} {then}calls `{request}`")
             }
             Self::Write(write) => Deed::writing(&write.server, &write.assignment).clause(),
+            Self::Command(command) => super::acts::deed(command).clause(),
             Self::World(fact) => fact
                 .deed()
                 .map_or_else(|| fact.what(), |deed| deed.clause()),
