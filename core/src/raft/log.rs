@@ -339,6 +339,30 @@ mod tests {
     }
 
     #[test]
+    fn compaction_hides_only_the_places_to_agree_that_lie_before_the_base() {
+        let whole = log_of_terms(&[1, 1, 3, 3, 4]);
+        for base in (1..=5).map(Index::new) {
+            let mut log = whole.clone();
+            log.compact(base);
+            for index in (0..=6).map(Index::new) {
+                for term in (0..=5).map(Term::new) {
+                    let in_whole = whole.last_place_to_agree(index, term);
+                    let expected = if index < base {
+                        let term = term.min(log.base().term);
+                        LogPosition { term, index }
+                    } else if in_whole.index < base {
+                        log.base()
+                    } else {
+                        in_whole
+                    };
+                    let found = log.last_place_to_agree(index, term);
+                    assert_eq!(found, expected, "{base:?}, {index:?}, {term:?}");
+                }
+            }
+        }
+    }
+
+    #[test]
     fn a_batch_keeps_its_bounds_but_always_carries_one_entry() {
         let log = log_of_terms(&[1; 10]);
         let size = log.get(Index::new(1)).unwrap().size();

@@ -406,9 +406,13 @@ mod tests {
         }
 
         fn propose(&mut self, session: SessionId, update: Update) -> Txn {
-            let command: Command = self.rig.command(session, update);
-            let txn = self.rig.service.prepare(&self.pending, &command);
-            let header = Rig::header(&command);
+            let command = self.rig.command(session, update);
+            self.propose_command(&command)
+        }
+
+        fn propose_command(&mut self, command: &Command) -> Txn {
+            let txn = self.rig.service.prepare(&self.pending, command);
+            let header = Rig::header(command);
             self.pending.add(&self.rig.service, &header, &txn);
             self.proposed.push((header, txn.clone()));
             txn
@@ -429,11 +433,17 @@ mod tests {
                     _ => None,
                 }
             );
-            // A znode that no later transaction changes must now be what the leader has counted on.
+            // A znode or session that no later transaction changes must now be what the leader has counted on.
             for (path, change) in &self.pending.nodes {
                 if change.zxid == header.zxid {
                     let applied = self.rig.service.tree().get(path).map(Outline::from);
                     assert_eq!(change.node, applied, "{path}");
+                }
+            }
+            for (session, change) in &self.pending.sessions {
+                if change.zxid == header.zxid {
+                    let applied = self.rig.service.session(*session);
+                    assert_eq!(change.open, applied.map(SessionOutline::from));
                 }
             }
             self.pending.applied(header.zxid);
@@ -530,6 +540,27 @@ mod tests {
         assert_ne!(leader.write(session, create("/t/a")), EXPIRED);
         let clash = leader.propose(session, open(Password::new([9; 16])));
         assert_eq!(clash, Txn::Error(ErrorCode::SystemError));
+    }
+
+    #[test]
+    fn a_session_whose_move_is_outstanding_writes_only_through_its_new_server() {
+        let mut leader = Leader::new();
+        let attach = Update::AttachSession {
+            timeout: TIMEOUT,
+            password: PASSWORD,
+            moves: 0,
+        };
+        for update in [attach, Update::Write(create("/t/a"))] {
+            let mut command = leader.rig.command(A, update);
+            command.origin = ServerId::new(2);
+            let txn = leader.propose_command(&command);
+            assert!(!matches!(txn, Txn::Error(_)), "{txn:?}");
+        }
+        let left_behind = leader.write(A, create("/t/b"));
+        assert_eq!(left_behind, Txn::Error(ErrorCode::SessionMoved));
+        while !leader.proposed.is_empty() {
+            leader.commit();
+        }
     }
 
     #[test]

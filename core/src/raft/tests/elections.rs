@@ -422,6 +422,30 @@ fn gotcha_2_who_has_no_voice_does_not_stand_for_election() {
 }
 
 #[test]
+fn a_loyal_voter_reports_the_candidate_that_it_ignores_and_keeps_its_term() {
+    for pre_vote in [PreVote::Off, PreVote::On] {
+        let mut bench = bench_of(empty(3), |settings| {
+            settings.check_quorum = true;
+            settings.pre_vote = pre_vote;
+        });
+        bench.elect(s(1));
+        bench.time_out(s(3));
+        deliver_all_once(&mut bench);
+        assert_eq!(bench.mail, []);
+        for voter in [s(1), s(2)] {
+            let ignored = bench.told(voter, |fact| match fact {
+                RaftFact::Campaign(CampaignFact::Ignored { candidate, leader }) => {
+                    Some((*candidate, *leader))
+                }
+                _ => None,
+            });
+            assert_eq!(ignored, [(s(3), Some(s(1)))], "{voter}, {pre_vote:?}");
+            assert_eq!(bench.at(voter).term(), Term::new(1));
+        }
+    }
+}
+
+#[test]
 fn a_forgotten_leader_lifts_loyalty_and_not_the_check_of_logs() {
     let mut bench = bench_of(empty(3), both);
     bench.elect(s(1));

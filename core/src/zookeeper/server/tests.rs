@@ -121,6 +121,32 @@ fn a_server_whose_leader_is_slow_does_not_repeat_every_command_with_each_new_one
 }
 
 #[test]
+fn many_overdue_commands_are_repeated_ever_more_rarely_but_at_least_every_ten_ticks() {
+    let mut bench = Bench::follower();
+    bench.hello(a(1), None);
+    let opens = bench.forwarded().unwrap().1.commands.clone();
+    bench.commit(opens);
+    for xid in 1..=20 {
+        bench.ask(a(1), xid, create("/a"));
+    }
+    bench.sent.clear();
+    let mut repeated_at = Vec::new();
+    for millis in (50..=8_000).step_by(50) {
+        bench.pass(ms(50));
+        if !bench.take_forwarded().is_empty() {
+            repeated_at.push(millis);
+        }
+    }
+    let pauses: Vec<u32> = repeated_at.windows(2).map(|at| at[1] - at[0]).collect();
+    assert!(pauses.is_sorted(), "{pauses:?}");
+    assert!(
+        pauses.first().is_some_and(|first| *first <= 100),
+        "{pauses:?}"
+    );
+    assert_eq!(pauses.last(), Some(&1_000), "{pauses:?}");
+}
+
+#[test]
 fn a_new_leader_is_passed_what_the_old_one_was_and_clients_must_come_again() {
     let mut bench = Bench::follower();
     bench.hello(a(1), None);
@@ -246,6 +272,30 @@ fn a_hello_that_comes_late_takes_a_later_connection_away_under_zab_alone() {
         let stays = protocol == Protocol::Raft;
         assert_eq!(bench.is_serving(a(3)), stays, "{protocol}");
         assert_eq!(bench.is_serving(a(2)), !stays, "{protocol}");
+    }
+}
+
+#[test]
+fn of_the_connections_that_wait_for_a_zab_leader_to_confirm_a_session_the_last_is_welcome() {
+    for last in 2..=5 {
+        let (mut bench, session) = serving(Protocol::Zab);
+        // A whole step would answer each question at once, because this server is its own leader.
+        for count in 2..=last {
+            let hello = ToServer::Connect {
+                session: Some(session),
+                timeout: ms(600),
+                last_zxid: Zxid::ZERO,
+                read_only: false,
+            };
+            let now = bench.clocks.elapsed;
+            let server = &mut bench.server;
+            server.on_frame(now, Bits(0), a(count), hello, &mut Vec::new());
+        }
+        bench.pass(ms(100));
+        let welcomed: Vec<u64> = (2..=last)
+            .filter(|count| bench.welcomed(a(*count)).is_some())
+            .collect();
+        assert_eq!(welcomed, [last]);
     }
 }
 

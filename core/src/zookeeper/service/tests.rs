@@ -548,3 +548,20 @@ fn a_closed_session_is_not_revived_by_a_late_double_of_what_opened_it() {
     rig.open(SessionId::new(6 << 56)).unwrap();
     rig.open(second.next()).unwrap();
 }
+
+#[test]
+fn the_size_of_the_state_follows_its_znodes_and_sessions() {
+    let mut rig = Rig::new();
+    let empty = rig.service.size();
+    rig.run(A, create("/t/a")).unwrap();
+    let with_znode = rig.service.size();
+    assert_eq!(with_znode - empty, ("/t/a".len() + ZNODE_HEADER) as u64);
+    rig.run(A, set("/t/a", "12345", 0)).unwrap();
+    assert_eq!(rig.service.size(), with_znode + 5);
+    rig.run(A, delete("/t/a", 1)).unwrap();
+    assert_eq!(rig.service.size(), empty);
+    rig.open(B.next()).unwrap();
+    assert_eq!(rig.service.size(), empty + SESSION_RECORD as u64);
+    rig.close(B.next()).unwrap();
+    assert_eq!(rig.service.size(), empty);
+}

@@ -138,6 +138,18 @@ fn a_one_shot_watch_is_used_up_whatever_it_was_told_and_a_persistent_one_stays()
 }
 
 #[test]
+fn a_one_shot_watch_that_is_kept_fires_as_usual_and_stays() {
+    for half in [Data, Child] {
+        for change in [created("/n"), changed("/n"), deleted("/n"), created("/n/c")] {
+            let mut table = once("/n", half);
+            let usual = table.clone().fire(&change, false);
+            assert_eq!(table.fire(&change, true), usual, "{change:?}");
+            assert_eq!(table, once("/n", half), "{change:?}");
+        }
+    }
+}
+
+#[test]
 fn a_connection_is_told_once_that_a_znode_is_gone_and_after_it_that_the_parent_changed() {
     let mut table = once("/t/n", Data);
     table.watch_once(W, &path("/t/n"), Child);

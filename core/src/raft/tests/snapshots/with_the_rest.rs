@@ -146,3 +146,41 @@ fn a_transfer_waits_for_the_snapshot_and_ends_with_an_election_timeout() {
     assert_eq!(bench.at(s(1)).transfer_target(), None);
     bench.propose(s(1), 99).unwrap();
 }
+
+#[test]
+fn a_leader_corrects_an_earlier_leader_ignores_a_rival_and_follows_a_later_leader() {
+    // S1 leads term 2. Each row has the term of S2's message, S1's leader afterwards, and the term of S1's reply.
+    for (term, leader, reply) in [(1, s(1), Some(2)), (2, s(1), None), (3, s(2), Some(3))] {
+        for sends_snapshot in [false, true] {
+            let mut bench = lagging(2, 0);
+            bench.restart(s(1));
+            bench.elect(s(1));
+            let term = Term::new(term);
+            let snapshot = bench.at(s(1)).snapshot().unwrap().clone();
+            let message = if sends_snapshot {
+                Message::InstallSnapshot {
+                    term,
+                    offset: 0,
+                    length: snapshot.size,
+                    snapshot: snapshot.into(),
+                }
+            } else {
+                Message::AppendEntries {
+                    term,
+                    prev_index: snapshot.last.index,
+                    prev_term: snapshot.last.term,
+                    entries: Vec::new().into(),
+                    commit: Index::ZERO,
+                    round: 0,
+                }
+            };
+            let case = format!("{message:?}");
+            let from = s(2);
+            bench.input(s(1), Input::Message { from, message });
+            assert_eq!(bench.at(s(1)).leader(), Some(leader), "{case}");
+            let letter = bench.intercept(from).pop();
+            let replied = letter.map(|letter| letter.message.term().number());
+            assert_eq!(replied, reply, "{case}");
+        }
+    }
+}
