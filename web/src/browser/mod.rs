@@ -17,8 +17,7 @@ pub(crate) mod zoom;
 
 #[cfg(test)]
 pub(crate) use fake::{Date, Math, clock};
+#[cfg(all(not(test), feature = "full"))]
+pub(crate) use frames::clock;
 #[cfg(not(test))]
-pub(crate) use {
-    frames::clock,
-    js_sys::{Date, Math},
-};
+pub(crate) use js_sys::{Date, Math};
