@@ -169,7 +169,7 @@ fn a_leader_corrects_an_earlier_leader_ignores_a_rival_and_follows_a_later_leade
                     term,
                     prev_index: snapshot.last.index,
                     prev_term: snapshot.last.term,
-                    entries: Vec::new().into(),
+                    entries: Vec::new(),
                     commit: Index::ZERO,
                     round: 0,
                 }
