@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::io::Write;
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -16,8 +17,8 @@ pub(crate) const SIZE: usize = 120;
 /// The modules of the core whose mutants are drawn. `.cargo/mutants.toml` excludes the code that decides nothing.
 const MODULES: [&str; 3] = ["raft", "zab", "zookeeper"];
 
-/// The packages whose tests run for a mutant that its module's unit tests miss.
-const PACKAGES: &str = "quorumscope-core,quorumscope,quorumscope-gateway,quorumscope-tests";
+/// The packages whose tests join the core's for a mutant that its module's unit tests miss.
+const PACKAGES: [&str; 3] = ["quorumscope", "quorumscope-gateway", "quorumscope-tests"];
 
 /// The tests that compare with a stored digest or text, or that expect a violation at a known seed. Their failure shows
 /// only that something has changed.
@@ -44,24 +45,25 @@ pub(crate) fn measure(seed: u64, size: usize) -> Result<()> {
     let (drawn, others) = mutants.split_at(size.min(mutants.len()));
     println!("Drawn {} of {} mutants", drawn.len(), mutants.len());
 
-    // The option `--re` cannot exclude a mutant that deletes a field, but `--iterate` skips every mutant in this file.
     let _ = fs::remove_dir_all(results());
     fs::create_dir_all(results())?;
-    fs::write(results().join("previously_caught.txt"), others.join("\n"))?;
+    skip(&others.join("\n"))?;
 
     let mut unviable = 0;
     for module in MODULES {
         let folder = format!("core/src/{module}/");
         if drawn.iter().any(|mutant| mutant.starts_with(&folder)) {
             let filter = format!("{module}::");
-            test(&[module], &["--timeout", "60", "--", "--lib", &filter])?;
+            test(&[module], 60, &["--lib".to_owned()], &filter)?;
             unviable += outcome("unviable")?.len();
+            // A test that hangs has caught its mutant, but the tool would try that mutant again.
+            skip(&outcome("timeout")?.join("\n"))?;
         }
     }
-    test(
-        &MODULES,
-        &["--timeout", "600", "--test-package", PACKAGES, "--"],
-    )?;
+    // With `--test-package`, the unmutated run would omit these packages, and their failing tests would catch every mutant.
+    let packages = PACKAGES.map(|package| format!("--package={package}"));
+    test(&MODULES, 600, &packages, "")?;
+    unviable += outcome("unviable")?.len();
 
     let survivors = outcome("missed")?;
     let viable = drawn.len() - unviable;
@@ -84,12 +86,28 @@ fn shuffle(mut mutants: Vec<&str>, seed: u64) -> Vec<&str> {
     mutants
 }
 
-/// Tests the mutants of these modules that no earlier call has caught. The options end with those for `cargo test`.
-fn test(modules: &[&str], options: &[&str]) -> Result<()> {
+/// Keeps these mutants, one on each line, out of all later calls of the tool.
+///
+/// The option `--re` cannot exclude a mutant that deletes a field, but `--iterate` skips every mutant in this file.
+fn skip(mutants: &str) -> Result<()> {
+    let path = results().join("previously_caught.txt");
+    let mut file = fs::File::options().create(true).append(true).open(path)?;
+    for mutant in mutants.lines() {
+        writeln!(file, "{mutant}")?;
+    }
+    Ok(())
+}
+
+/// Tests the mutants of these modules that no earlier call has caught. `targets` and `filter` choose the tests.
+fn test(modules: &[&str], timeout_seconds: u32, targets: &[String], filter: &str) -> Result<()> {
     let mut cargo = cargo_mutants(modules);
     // In a copy of the source, each call would begin with a complete optimized build.
     cargo.args(["--iterate", "--in-place", "--output"]);
-    cargo.arg(target()).args(options).arg("--");
+    cargo.arg(target());
+    cargo.arg(format!("--timeout={timeout_seconds}"));
+    cargo.args(targets.iter().map(|target| format!("--cargo-arg={target}")));
+    // The first `--` ends the tool's options, and the second ends Cargo's.
+    cargo.args(["--", "--", filter]);
     cargo.args(PINNED.iter().flat_map(|test| ["--skip", test]));
     let status = cargo.status().context("cannot start cargo")?;
     match status.code() {
