@@ -45,7 +45,6 @@ mod sessions;
 mod slow_servers;
 mod small_edges;
 mod strangers;
-mod styles;
 mod three_locks;
 mod values;
 mod variants;

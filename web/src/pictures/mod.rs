@@ -21,6 +21,8 @@ pub(crate) mod ring;
 mod sequence;
 mod slots;
 mod spans;
+#[cfg(all(test, not(target_family = "wasm")))]
+mod style_tests;
 pub(crate) mod sweep;
 pub(crate) mod tally;
 #[cfg(test)]

@@ -115,8 +115,8 @@ pub(super) fn key(view: &View, sheet: &Sheet) -> Html {
     let mut gone = view.servers.iter().flat_map(|server| deleted(view, server));
     let is_open = |(server, entry): (&ServerView, &EntryView)| server.up && !entry.committed;
     // Without a leader, a Zab server's row shows what an onlooker knows.
-    let is_inferred = |(server, entry): (&ServerView, &EntryView)| {
-        entry.committed && server.zab.is_some() && view.leader().is_none()
+    let is_inferred = |(_, entry): (&ServerView, &EntryView)| {
+        entry.committed && view.protocol.traits().zxids && view.leader().is_none()
     };
     let open = match view.protocol.system() {
         Some(_) => "not on disk yet",
