@@ -98,6 +98,21 @@ fn every_handle_of_the_reference_is_found() {
         page.run(line);
     }
     look();
+    for (scenario, handle) in [
+        ("first-election", "data-tally"),
+        ("zab-truncated", "data-deleted"),
+    ] {
+        page.open(&format!("laboratory.html?present&scenario={scenario}"));
+        page.see(".presenting");
+        while page.eval(&format!("!$('[{handle}]')")) == true {
+            assert_eq!(
+                page.eval("$$('[data-present=next][aria-disabled]').length"),
+                0
+            );
+            page.press("PageDown");
+            look();
+        }
+    }
     assert_eq!(missing, json!([]));
 }
 

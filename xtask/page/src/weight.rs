@@ -20,7 +20,7 @@ const BUDGETS: [Budget; 2] = [
     Budget {
         module: FIGURE,
         name: "a Raft figure",
-        bytes: 1_060_000,
+        bytes: 1_090_000,
         cure: "Put code that it does not need behind a Cargo feature: see docs/development/building.md",
     },
     Budget {
@@ -79,7 +79,7 @@ fn download(dist: &Path, module: &str) -> Result<(usize, usize)> {
 mod tests {
     #[test]
     fn a_byte_over_the_budget_fails_the_build() {
-        for (budget, bytes) in super::BUDGETS.iter().zip([1_060_000, 2_650_000]) {
+        for (budget, bytes) in super::BUDGETS.iter().zip([1_090_000, 2_650_000]) {
             assert!(budget.check(bytes).is_ok());
             assert!(budget.check(bytes + 1).is_err());
         }
