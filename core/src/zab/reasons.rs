@@ -142,7 +142,7 @@ pub(super) fn why(fact: &ZabFact) -> Option<String> {
 fn why_ended(vote: Vote, how: ElectionEnd) -> String {
     match how {
         ElectionEnd::Agreement => format!(
-            "a quorum voted for {}: the newest history wins, and among equal histories the highest server number",
+            "a quorum voted for {}: the newest history among them wins, and among equal histories the highest server number",
             vote.leader
         ),
         ElectionEnd::JoinedRound => {

@@ -102,7 +102,7 @@ impl Turn {
         let words = match self {
             Self::Forgot(leader) => return format!("forgets {leader}"),
             Self::Ignored(candidate) => return format!("ignores {candidate}"),
-            Self::Violation => "violation",
+            Self::Violation => "violation seen here",
             Self::Crashed => "crashes",
             Self::Restarted => "restarts",
             Self::Added => "starts",
