@@ -1,6 +1,6 @@
 //! A lecturer's changes to a lecture: its title, and the steps that it skips or rewords.
 
-use quorumscope_core::history::{Cue, Storyboard};
+use quorumscope_core::history::{Cue, Player, Storyboard};
 use quorumscope_core::script::{Deck, Slide, SlideEdit};
 
 use super::{Lecture, ToldStep};
@@ -32,7 +32,8 @@ fn slides(steps: &[Cue]) -> impl Iterator<Item = Slide> {
 /// Adds a step for each reworded slide that the run lacks, so that a lecturer's words are never dropped.
 pub(super) fn add_missing(model: &Model, steps: &mut Vec<Cue>) {
     let player = model.player();
-    let mut missing = model.deck().reworded();
+    let deck = model.deck();
+    let mut missing = deck.reworded();
     missing.retain(|slide| slide.time <= player.end() && slides(steps).all(|own| own != *slide));
     let Some(last) = missing.last() else {
         return;
@@ -40,6 +41,10 @@ pub(super) fn add_missing(model: &Model, steps: &mut Vec<Cue>) {
     let mut storyboard = Storyboard::new(player, last.time);
     for slide in missing {
         let mut step = storyboard.stop(slide.time, usize::MAX).clone();
+        // A slide's number may name a step that even this one does not become.
+        if let Some(SlideEdit::Words(text, why)) = deck.edit_of(slide) {
+            step.reword(text, why.as_deref());
+        }
         let place = steps.partition_point(|own| own.at.time() <= slide.time);
         if let Some(previous) = steps[..place].last() {
             step.from = step.from.max(previous.at);
@@ -48,6 +53,18 @@ pub(super) fn add_missing(model: &Model, steps: &mut Vec<Cue>) {
             next.from = next.from.max(step.at);
         }
         steps.insert(place, step);
+    }
+    announce_anew(player, steps);
+}
+
+/// Lets each step announce the commands since the previous one.
+fn announce_anew(player: &Player, steps: &mut [Cue]) {
+    let mut storyboard = Storyboard::new(player, player.end());
+    let mut walker = player.clone();
+    for step in steps {
+        walker.go_to(step.at);
+        let found = storyboard.stop(step.at.time(), walker.commands_done());
+        step.action = found.action.take();
     }
 }
 
@@ -68,20 +85,18 @@ pub(crate) fn deck_of_link(model: &Model) -> Deck {
     }
     let mut added: Vec<Slide> = Vec::new();
     for (slide, step) in slides(&wanted).zip(&wanted) {
-        let words = SlideEdit::Words(step.text.clone(), step.why.clone());
-        match own.edit_of(slide).cloned() {
-            Some(SlideEdit::Skip) => {}
-            // Both lectures open on the scene, which has no words of its own.
-            None if step.text.is_empty() => found
-                .iter()
-                .take(1)
-                .for_each(|first| deck.set(*first, None)),
-            edit => {
-                let earlier = found.iter().chain(&added);
-                let number = 1 + earlier.filter(|own| own.time == slide.time).count() as u64;
-                added.push(Slide { number, ..slide });
-                deck.set(Slide { number, ..slide }, edit.or(Some(words)));
-            }
+        // The opening scene has no words of its own, but only words add a step.
+        let text = Some(step.text.clone()).filter(|text| !text.is_empty());
+        let words = SlideEdit::Words(
+            text.unwrap_or_else(|| super::title(model)),
+            step.why.clone(),
+        );
+        let edit = own.edit_of(slide).cloned().unwrap_or(words);
+        if edit != SlideEdit::Skip {
+            let earlier = found.iter().chain(&added);
+            let number = 1 + earlier.filter(|own| own.time == slide.time).count() as u64;
+            added.push(Slide { number, ..slide });
+            deck.set(Slide { number, ..slide }, Some(edit));
         }
     }
     deck

@@ -167,7 +167,10 @@ impl Storyboard {
             self.walk_to(acted + STORED, next);
             self.tell(None);
         }
-        self.play_stops(&stops, limit);
+        // Each lecture plays the branch a little further, and that must not move its last step, whose time names it.
+        let is_last = next == self.walker.commands().len();
+        let whole = Time::from_millis(limit.as_micros() / 1_000);
+        self.play_stops(&stops, if is_last { whole } else { limit });
         if stops.is_empty() || has_news || self.commands_done() < next {
             self.walk_to(outcome, next);
             self.tell(None);
@@ -238,7 +241,8 @@ impl Storyboard {
             let time = if next.is_some_and(|next| next.first().time <= stop.rest()) {
                 stop.last().time
             } else {
-                self.rest(stop, next.is_none()).min(limit)
+                let rest = self.rest(stop, next.is_none());
+                rest.min(limit.max(stop.last().time))
             };
             self.walk_to(time, self.commands_before(stop.last().event));
             self.tell(Some(stop));

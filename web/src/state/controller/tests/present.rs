@@ -659,3 +659,24 @@ fn the_lecture_link_of_a_disaster_or_its_replay_has_the_same_steps_and_edits() {
         assert_eq!(shared.now(), end);
     }
 }
+
+#[test]
+fn a_slide_line_adds_its_step_and_the_buttons_announce_only_what_is_ahead() {
+    let mut page = Page::still();
+    page.load("seed 5\nslide 1050ms number 3 \"Mine.\"\nslide 1450ms \"Later.\"\nat 1s request leader\nat 1400ms crash S2\nend 1600ms");
+    page.wish(Wish::Open);
+    let steps = page.walk();
+    let count = |words: &str| {
+        steps
+            .iter()
+            .filter(|(_, next)| next.contains(words))
+            .count()
+    };
+    assert_eq!((count("request"), count("crash S2")), (1, 1), "{steps:?}");
+    for words in ["Mine.", "Later."] {
+        assert!(
+            steps.iter().any(|(headline, _)| headline == words),
+            "{steps:?}"
+        );
+    }
+}
