@@ -20,8 +20,8 @@ const SEEDS: [(&str, u64); 14] = [
     ("lost_disk_abstains", 64),
     ("master_lease_margin", 14),
     ("read_within_lease", 3),
-    ("lease_survives_restart", 60),
-    ("members_change_after_alpha", 8),
+    ("lease_survives_restart", 100),
+    ("members_change_after_alpha", 22),
 ];
 
 #[test]

@@ -265,7 +265,7 @@ const MISSED: [(&str, &str, u64, u64); 15] = [
     ("contiguous_committed_log", "prefix consistency", 500, 5),
     ("full_stop_on_step_down", "log order", 20, 5),
     ("retract_lost_acks", "durability", 500, 23),
-    ("old_and_new_quorum", "leadership", 3_000, 123),
+    ("old_and_new_quorum", "leadership", 3_000, 1_012),
 ];
 
 /// Rules that other tests are about: the rest of this file, `scenarios`, and the random runs of whole
