@@ -19,7 +19,7 @@ const CUT: Tenses = ("cut", "cut");
 pub(crate) const CHANGE: Tenses = ("change", "changed");
 const HEAL: Tenses = ("heal", "healed");
 pub(crate) const MAKE: Tenses = ("make", "made");
-pub(crate) const RESTART: Tenses = ("restart", "restarted");
+const RESTART: Tenses = ("restart", "restarted");
 const SET: Tenses = ("set", "set");
 const START: Tenses = ("start", "started");
 

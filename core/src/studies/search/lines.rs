@@ -215,10 +215,16 @@ fn victory(
     let rest = match (missed, &voters[..]) {
         (Some(write), _) => format!(", without {}", write.assignment),
         (None, [voter]) => {
-            let is_current = (earlier.iter()).any(|other| {
-                other.server() == Some(**voter) && other.vote() == Some((term, leader))
-            });
-            let age = if is_current { "" } else { "old " };
+            let own = (earlier.iter()).filter(|other| other.server() == Some(**voter));
+            let cast = own
+                .filter_map(Moment::vote)
+                .filter(|(_, candidate)| *candidate == leader);
+            // A lying voter's second vote leaves no fact at all, and is not old.
+            let is_old = cast
+                .map(|(voted_in, _)| voted_in)
+                .max()
+                .is_some_and(|last| last < term);
+            let age = if is_old { "old " } else { "" };
             format!(" with {voter}'s {age}vote")
         }
         (None, _) => String::new(),

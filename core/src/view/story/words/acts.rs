@@ -5,7 +5,7 @@
 use super::{Run, wishes};
 use crate::script::{ClientAction, Command, Disk, EndpointRef, ServerRef, Timers};
 use crate::sentence::listed;
-use crate::sim::deed::{CHANGE, Deed, Handling, MAKE, RESTART, link};
+use crate::sim::deed::{CHANGE, Deed, Handling, MAKE, link};
 use crate::sim::{Fact, WorldFact};
 use crate::time::Duration;
 use crate::view::sentence;
@@ -167,9 +167,9 @@ fn to_servers(command: &Command) -> Option<Deed> {
         ),
         Command::NamedWrite { server, assignment } => Deed::writing(server, assignment),
         Command::RestartAll => Deed::new(
-            RESTART,
-            "the crashed servers",
-            "all crashed servers restart".into(),
+            ("bring", "brought"),
+            "all servers back",
+            "all crashed or paused servers come back".into(),
         ),
         Command::Timers(timers) => {
             let (tenses, state) = match timers {
