@@ -11,6 +11,7 @@ use crate::sorting::SharedSort;
 use crate::view::View;
 use crate::view::causes::{Message, Naming, Trigger};
 use crate::zab::{self, ElectionEnd, ServerState, ZabFact};
+use crate::zookeeper::FrameKind;
 
 /// More arrows than these tell nothing any more. Each server of the largest ring can have one to its leader.
 const MAX_ARROWS: usize = 12;
@@ -319,7 +320,9 @@ fn cargo(stretch: &Stretch<'_>, message: &Message) -> Option<Cargo> {
             let reason = reasons(stretch, message).find_map(refusal)?;
             Some(Cargo::Refusal(reason))
         }
-        BodyKind::Frame(_) if row.is_reply && !is_routine => Some(Cargo::Answer),
+        BodyKind::Frame(FrameKind::Reply) => Some(Cargo::Answer),
+        // Beside a request in doubt, the reply to a handshake would pass for that request's answer.
+        BodyKind::Frame(_) if row.is_reply => None,
         // The words under a client name its request, and a mark shows where the request is.
         BodyKind::Frame(_) if message.from.server().is_none() => None,
         BodyKind::Raft(Raft::InstallSnapshot) if handled.is_some() && !has(FactKind::Recovery) => {

@@ -102,6 +102,16 @@ fn a_wipe_outranks_the_restart_that_follows_it() {
 }
 
 #[test]
+fn only_the_reply_to_a_request_is_an_answer() {
+    let before = format!("{LED}; client A open S1; until client A connected; wait 200ms");
+    let (read, _) = change(&before, "client A exists /; until client A idle");
+    assert_eq!(arrows(&read), ["S1>A answer"]);
+    let opening = format!("{LED}; client A open S1; wait 15ms");
+    let (handshake, _) = change(&opening, "until client A connected");
+    assert!(!arrows(&handshake).contains(&"S1>A answer".to_owned()));
+}
+
+#[test]
 fn heartbeats_change_nothing() {
     let (change, _) = change(&format!("{LED}; wait 200ms"), "wait 500ms");
     assert_eq!(
