@@ -250,7 +250,7 @@ class Asked {
       this.figure.inert = true;
       await this.restore();
     }
-    await this.figure.started;
+    await this.figure.running;
     // A recording of a task begins with all that was done before the reader came.
     this.begun = this.figure.script;
   }

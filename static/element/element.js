@@ -12,7 +12,7 @@ import { guardLineBreaks, submitForms } from "./forms.js";
 import { panic } from "./guard.js";
 import { containKeys } from "./keys.js";
 import { pageAwaitsReady } from "./listeners.js";
-import { fragmentNeedsFull, load, loaded, scriptNeedsFull, settingsNeedFull } from "./modules.js";
+import { FULL, MEDIUM, SMALL, load, loaded, sizeForFragment, sizeForScript, sizeForSettings } from "./modules.js";
 import { outline } from "./outline.js";
 import { servePresent } from "./present.js";
 import { Rescue } from "./rescue.js";
@@ -65,7 +65,7 @@ export class QuorumScope extends HTMLElement {
   #address = division("address");
   #status = new Status();
   #director = new Director(this, (step) => this.#handle?.goToStep(step));
-  #runs = new Runs(this, this.#scope);
+  #runs = new Runs(this, this.#scope, (size, call) => this.#apply(size, call));
   #rescue = new Rescue(this, () => this.#content?.text ?? "", () => this.#handle?.checkpoint());
   // Words at the head of a Markdown block that no option of a figure has.
   misread = [];
@@ -76,11 +76,13 @@ export class QuorumScope extends HTMLElement {
   #ready;
   // Whether the page has a listener for `quorum-ready` on this element.
   #isAwaited = false;
-  // The resolvers of the promises that `started` has handed out.
+  #isStartAwaited = false;
+  // The resolvers of the promises that `running` has handed out.
   #starters = [];
   // The reader's last click on the still picture, as a function that repeats it.
   #click;
-  // Calls that wait for the full module, and the attempt to fetch it, which resolves even if it fails.
+  // Calls that wait for a larger module, each with the size that it needs, and the attempt to fetch that module, which
+  // resolves even if it fails.
   #deferred = [];
   #upgrading;
   // Whether one of these calls replaces the run.
@@ -111,6 +113,7 @@ export class QuorumScope extends HTMLElement {
     aliasEvents(this);
     servePresent(this, this.#scope, () => this.#handle);
     this.#scope.addEventListener("scenario", (event) => this.#isPage && showScenario(event.detail[0], event.detail[1]));
+    this.#scope.addEventListener("download", () => this.#downloadForReader());
     // Some browsers forget where the page was scrolled to.
     this.addEventListener("fullscreenchange", () => document.fullscreenElement || this.scrollIntoView({ block: "nearest" }));
   }
@@ -119,7 +122,7 @@ export class QuorumScope extends HTMLElement {
     if (type === "quorum-ready" || type === "ready") {
       this.#isAwaited = true;
       // A download that begins now keeps the page from choosing the small module as well. The figure reports a failure.
-      load(true).catch(() => {});
+      load(FULL).catch(() => {});
     }
     super.addEventListener(type, ...rest);
   }
@@ -189,14 +192,20 @@ export class QuorumScope extends HTMLElement {
   // Resolves with the element once its servers run. `load` and `compared` take effect at once from then on, whatever
   // the protocol, so this fetches the full module.
   get ready() {
-    this.#ready ??= Promise.all([this.#start(), load(true).catch(() => {})])
+    this.#ready ??= Promise.all([this.#start(), load(FULL).catch(() => {})])
       .then(() => this.#deferred.length > 0 && this.#upgrade())
       .then(() => this);
     return this.#ready;
   }
 
-  // Like `ready`, but fetches nothing that the run does not need, and waits through failed downloads.
+  // Like `ready`, but a plain Raft figure keeps the small module, and failed downloads are waited through.
   get started() {
+    this.#isStartAwaited = true;
+    return this.running.then(() => this.#has(MEDIUM) && load(FULL).catch(() => {})).then(() => this);
+  }
+
+  // For our own scripts, which load no other system: like `started`, but fetches nothing that the run does not need.
+  get running() {
     if (this.dataset.ready !== undefined) return Promise.resolve(this);
     return new Promise((done) => this.#starters.push(done));
   }
@@ -214,8 +223,8 @@ export class QuorumScope extends HTMLElement {
     if (this.dataset.ready === undefined && !panic.aborted) this.#status.loading(`Next: ${line}.`);
     await mounted;
     const searches = String(line).trim() === "find disaster";
-    if (searches || this.#upgrading) await this.#upgrade();
-    if (searches && !this.#isFull) throw new Error("The search does not load. Check your connection, then try again.");
+    if (searches || this.#upgrading) await this.#upgrade(searches ? MEDIUM : SMALL);
+    if (searches && !this.#has(MEDIUM)) throw new Error("The search does not load. Check your connection, then try again.");
     this.#parked = false;
     if (steps && !searches && this.#settings().settings.get("show") !== "laboratory") {
       const done = this.#current.directLink(String(line));
@@ -305,7 +314,7 @@ export class QuorumScope extends HTMLElement {
 
   // Starts over with another script. Throws, and changes nothing, when it is of no use.
   load(script) {
-    this.#replace(scriptNeedsFull(String(script)), () => this.#here.load(String(script)));
+    this.#replace(sizeForScript(String(script)), () => this.#here.load(String(script)));
   }
 
   // Whether the run is watched beside its twin under the other protocol.
@@ -314,7 +323,7 @@ export class QuorumScope extends HTMLElement {
   }
 
   set compared(compared) {
-    this.#apply(compared, () => this.#here.compare(Boolean(compared)));
+    this.#apply(compared ? MEDIUM : SMALL, () => this.#here.compare(Boolean(compared)));
   }
 
   get playing() {
@@ -331,7 +340,7 @@ export class QuorumScope extends HTMLElement {
 
   // A link that opens this run in the laboratory.
   get link() {
-    const query = this.#here.compares() ? "?compare" : this.#isFull ? this.#here.paneQuery() : "";
+    const query = this.#here.compares() ? "?compare" : this.#has(MEDIUM) ? this.#here.paneQuery() : "";
     return here(`laboratory.html${query}${this.#here.fragment()}`);
   }
 
@@ -373,8 +382,9 @@ export class QuorumScope extends HTMLElement {
     return this.#here;
   }
 
-  get #isFull() {
-    return this.#module === loaded.full;
+  /** @param {number} size */
+  #has(size) {
+    return this.#module?.size >= size;
   }
 
   get #isPage() {
@@ -414,13 +424,16 @@ export class QuorumScope extends HTMLElement {
     this.#showStill(settings.get("servers"));
     const fragment = this.#isPage ? location.hash : "";
     const script = await (settings.has("scenario") ? scenarioText(settings.get("scenario")) : this.#text(settings.get("src"), replaced));
-    const needsFull = settingsNeedFull(settings) || scriptNeedsFull(script.text) || (await fragmentNeedsFull(fragment));
+    const size = Math.max(sizeForSettings(settings), sizeForScript(script.text), await sizeForFragment(fragment), this.#runs.sizeForStart());
     const checkpoint = this.#rescue.claim();
-    const module = await load(needsFull || this.#isAwaited || Boolean(checkpoint));
+    const isAwaited = this.#isAwaited || (this.#isStartAwaited && size > SMALL);
+    // A live laboratory is tied to its module by the connection to its server.
+    const needsFull = isAwaited || checkpoint || this.hasAttribute("data-live");
+    const module = await load(needsFull ? FULL : size, this.#isPage);
     let isResumed = false;
     if (this.#mounting === mounting) {
       const drawn = this.#draw(module, script.text, fragment, settings.get("show") ?? "", settings.get("start") ?? "", this.#header(settings));
-      if (settings.get("show") === "laboratory" && !this.hasAttribute("data-live")) isResumed = this.#runs.start(this.#handle, settings.has("src") && !script.broken, settings);
+      if (settings.get("show") === "laboratory" && !this.hasAttribute("data-live")) isResumed = this.#runs.start(this.#handle, module.size, settings.has("src") && !script.broken, settings);
       if (checkpoint) {
         this.#handle.recover(checkpoint);
         isResumed = true;
@@ -434,7 +447,7 @@ export class QuorumScope extends HTMLElement {
     this.dataset.ready = "";
     this.setAttribute("ready", "");
     if (script.broken) this.#handle.notify(...script.broken);
-    for (const notice of unknownSettings(this, unknown, module.nearest)) this.#handle.notify(...notice);
+    for (const notice of unknownSettings(this, unknown, module.exports.nearest)) this.#handle.notify(...notice);
     if (settings.has("compare") && !isResumed) this.#handle.compare(true);
     const presents = settings.has("present") && settings.get("show") === "laboratory";
     if (presents) this.#handle.present(true);
@@ -449,7 +462,10 @@ export class QuorumScope extends HTMLElement {
 
   // A listener that came after the choice of the module still gets the full one first.
   async #announce(mounting) {
-    if (!this.#isFull && (this.#isAwaited || (await pageAwaitsReady())) && this.#mounting === mounting) await this.#upgrade();
+    if (!this.#has(FULL) && (this.#isAwaited || (await pageAwaitsReady()))) {
+      await this.#upgrading;
+      if (this.#mounting === mounting) await this.#upgrade(FULL);
+    }
     if (this.#mounting === mounting) this.dispatchEvent(new CustomEvent("quorum-ready", { bubbles: true }));
   }
 
@@ -475,66 +491,99 @@ export class QuorumScope extends HTMLElement {
   #draw(module, ...run) {
     const drawn = new Promise((done) => this.#root.addEventListener("drawn", done, { once: true }));
     watchTranslation(this.#root);
-    this.#handle = module.mount(this, this.#root, ...run);
+    this.#handle = module.exports.mount(this, this.#root, ...run);
     this.#module = module;
     return drawn;
   }
 
-  // Makes a call now if it can. Otherwise the call waits for the full module, and so do those after it.
-  #apply(needsFull, call) {
-    if (!this.#handle || !(needsFull || this.#deferred.length > 0)) return call();
-    if (loaded.full) {
-      this.#useFull();
+  // Makes a call now if it can. Otherwise the call waits for a module of this size, and so do those after it.
+  #apply(size, call) {
+    if (!this.#handle) return call();
+    const needed = Math.max(size, this.#deferredSize);
+    if (loaded(needed)) {
+      if (!this.#has(needed)) this.#moveTo(loaded(needed));
       return call();
     }
-    this.#deferred.push(call);
+    this.#deferred.push({ size, call });
     this.#upgrade();
   }
 
+  get #deferredSize() {
+    return Math.max(SMALL, ...this.#deferred.map(({ size }) => size));
+  }
+
   // The same for a call that replaces the run.
-  #replace(needsFull, call) {
-    this.#apply(needsFull, call);
+  #replace(size, call) {
+    this.#apply(size, call);
     this.#isStale = this.#deferred.length > 0;
     if (this.#isStale) this.#handle.pause();
   }
 
   // The same for a call that moves within the run.
   #control(call) {
-    if (this.#isStale) this.#deferred.push(call);
+    if (this.#isStale) this.#deferred.push({ size: SMALL, call });
     else call();
   }
 
-  #upgrade() {
-    if (this.#upgrading || this.#isFull) return this.#upgrading;
+  #upgrade(size = SMALL) {
+    const needed = Math.max(size, this.#deferredSize);
+    if (this.#upgrading || this.#has(needed)) return this.#upgrading;
     const mounting = this.#mounting;
+    const arrived = (module) => {
+      // A later call may have asked for more during the download.
+      if (module.size >= this.#deferredSize) return this.#moveTo(module);
+      this.#upgrading = undefined;
+      return this.#upgrade();
+    };
     const failed = (error) => {
       this.#upgrading = this.#ready = undefined;
-      this.#report(error, () => this.#upgrade());
+      this.#report(error, () => this.#upgrade(size));
     };
     this.#status.loading();
     this.#ready = undefined;
-    this.#upgrading = load(true).then(
-      () => this.#mounting === mounting && this.#useFull(),
+    this.#upgrading = load(needed).then(
+      (module) => this.#mounting === mounting && arrived(module),
       (error) => this.#mounting === mounting && failed(error),
     );
     return this.#upgrading;
   }
 
-  // Moves the run into the full module, and makes the calls that waited for it.
-  #useFull() {
-    if (this.#isFull) return;
+  // The reader has asked for another system. The laboratory shows the wait, and carries out the request after the move.
+  async #downloadForReader() {
+    const handle = this.#handle;
+    const isAwaited = () => this.#handle === handle && handle.awaitsDownload();
+    try {
+      await load(FULL);
+    } catch (error) {
+      console.error(`QuorumScope: ${reason(error)[1]}\n`, error);
+      if (isAwaited()) handle.failDownload(error?.isOutdated ? reason(error)[0] : "Check your connection, and then try again.");
+      return;
+    }
+    if (isAwaited()) this.#moveTo(loaded(FULL));
+  }
+
+  // Moves the run into a larger module, and makes the calls that waited for it.
+  #moveTo(module) {
+    if (this.#has(module.size)) return;
+    // A lecture belongs to the old module's screen.
+    if (this.#scope.hasAttribute("data-presenting")) this.#handle.present(false);
     const saved = this.#handle.save();
+    const hasFocus = this.#root.contains(this.shadowRoot.activeElement);
     this.#handle.unmount();
     // The listeners of the old module stay on the old root.
     const root = division("run");
     this.#root.replaceWith(root);
     this.#root = root;
-    this.#draw(loaded.full, this.#content.text, "", this.#settings().settings.get("show") ?? "", "", []).then(() => this.#see(...this.#sight));
+    this.#draw(module, this.#content.text, "", this.#settings().settings.get("show") ?? "", "", []).then(() => {
+      this.#see(...this.#sight);
+      if (hasFocus && !this.shadowRoot.activeElement) this.#root.querySelector(".qs")?.focus({ preventScroll: true });
+    });
     this.#handle.restore(saved);
+    this.#runs.follow(this.#handle, module.size);
     this.#status.clear();
     this.#upgrading = undefined;
     this.#isStale = false;
-    for (const call of this.#deferred.splice(0)) {
+    for (const { call } of this.#deferred.splice(0)) {
       try {
         call();
       } catch (error) {
@@ -574,15 +623,15 @@ export class QuorumScope extends HTMLElement {
     this.#changed.clear();
     if (!this.#handle) return;
     const { settings } = this.#settings();
-    const needsFull = settingsNeedFull(settings);
-    if (changed.includes("show") || changed.includes("sweep") || changed.includes("pane")) this.#apply(needsFull, () => this.#handle.show(settings.get("show") ?? ""));
+    const size = sizeForSettings(settings);
+    if (changed.includes("show") || changed.includes("sweep") || changed.includes("pane")) this.#apply(size, () => this.#handle.show(settings.get("show") ?? ""));
     if (changed.includes("speed")) this.#hasten(settings.get("speed") ?? "0.01");
-    if (changed.includes("compare")) this.#apply(needsFull, () => this.#handle.compare(settings.has("compare")));
+    if (changed.includes("compare")) this.#apply(size, () => this.#handle.compare(settings.has("compare")));
     if (changed.includes("paused")) settings.has("paused") ? this.pause() : this.play();
     if (changed.some((name) => CLUSTER.includes(name) || name === "src" || name === "start")) {
       this.#text(settings.get("src")).then(({ text, broken }) => {
         if (broken) this.#handle?.notify(...broken);
-        else this.#replace(needsFull || scriptNeedsFull(text), () => this.#handle?.restart(text, this.#header(settings), settings.get("start") ?? ""));
+        else this.#replace(Math.max(size, sizeForScript(text)), () => this.#handle?.restart(text, this.#header(settings), settings.get("start") ?? ""));
       });
     }
   }
@@ -615,7 +664,7 @@ export class QuorumScope extends HTMLElement {
     // Its bar is never below the window's edge. A frame may be as high as what is in it, so that its height
     // tells nothing.
     this.#scope.style.setProperty("--most", parent === window && !this.#isPage ? `var(--quorum-most, max(${LOWEST}px, 100svh - 2.5em))` : "");
-    if (wrong) this.started.then(() => this.#handle?.notify(`The height ${height} cannot be used.`, `A figure is at least ${LOWEST} pixels high: height="300".`));
+    if (wrong) this.running.then(() => this.#handle?.notify(`The height ${height} cannot be used.`, `A figure is at least ${LOWEST} pixels high: height="300".`));
     this.#scope.dataset.show = this.getAttribute("show") ?? "";
     // The address can choose the parts, too.
     this.#scope.dataset.parts = this.#settings().settings.get("show") ?? "";
@@ -647,9 +696,9 @@ export class QuorumScope extends HTMLElement {
   async #openFragment() {
     if (this.#runs.hasResumed) return;
     const fragment = location.hash;
-    const needsFull = !this.#isFull && (await fragmentNeedsFull(fragment));
+    const size = this.#has(FULL) ? FULL : await sizeForFragment(fragment);
     if (fragment !== location.hash) return;
-    this.#replace(needsFull, () => {
+    this.#replace(size, () => {
       try {
         this.#handle?.loadFragment(fragment);
       } catch {

@@ -1,8 +1,11 @@
 // The other files where they travel with the script: in quorum-scope.single.js, for pages that cannot
 // load modules, and in the npm package. The build uses this file in place of files.js, and writes inside.js.
 
+import { SCENARIOS } from "./built.js";
 import { compile } from "./compile.js";
 import { startGuarded } from "./guard.js";
+
+export { SCENARIOS };
 
 const inside = () => import("./inside.js");
 
@@ -10,7 +13,7 @@ const inside = () => import("./inside.js");
 const own = globalThis.document?.currentScript?.src;
 export const here = (file) => new URL(file, own || document.baseURI).href;
 
-export const HAS_PLAIN_MODULE = false;
+export const IS_DIVIDED = false;
 
 export async function instantiate() {
   const { module, wasm } = await inside();

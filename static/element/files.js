@@ -1,11 +1,13 @@
 // Where the other files are, and how the WebAssembly gets into the page.
 
-import { BASE, FULL_MODULE, HAS_GZIP, PLAIN_MODULE, RELEASE } from "./built.js";
+import { BASE, HAS_GZIP, MODULES, RELEASE, SCENARIOS } from "./built.js";
 import { compile } from "./compile.js";
 import { fetchText } from "./decode.js";
 import { startGuarded } from "./guard.js";
 import { refresh } from "./release.js";
 import { reason } from "./still.js";
+
+export { SCENARIOS };
 
 export const here = (file) => new URL(BASE + file, import.meta.url).href;
 
@@ -14,13 +16,14 @@ const ofRelease = (/** @type {string} */ file) => here(`${file}?release=${RELEAS
 
 refresh(RELEASE, here);
 
-export const HAS_PLAIN_MODULE = PLAIN_MODULE !== FULL_MODULE;
+export const IS_DIVIDED = MODULES.length > 1;
 
 // A browser remembers a failed import by its address, so each retry needs a new one.
 let failures = 0;
 
-export async function instantiate(isFull) {
-  const name = isFull ? FULL_MODULE : PLAIN_MODULE;
+/** @param {number} size See modules.js. A quick build has only the full module. */
+export async function instantiate(size) {
+  const name = MODULES[size] ?? MODULES[0];
   try {
     const [module, wasm] = await Promise.all([import(ofRelease(`${name}.js`) + (failures ? `&${failures}` : "")), download(`${name}_bg.wasm`)]);
     if (module.release !== RELEASE) throw Object.assign(new Error(`The script is of release ${RELEASE}, and its module is not.`), { isOutdated: true });

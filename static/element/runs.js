@@ -3,6 +3,7 @@
 
 import { decodeText } from "./decode.js";
 import { slidesModule } from "./files.js";
+import { FULL, SMALL } from "./modules.js";
 import { showScenario } from "./scenario.js";
 
 // A script has at most 8 MiB, and UTF-16 doubles that.
@@ -22,10 +23,16 @@ const DOWNLOAD_MS = 60_000;
  * @property {(name: string, why: string) => void} refuseFile
  */
 
-/** @returns {{ slot: string, id: string | null, lecture?: string } | undefined} The run that the present entry of the history names. */
+/** @returns {{ slot: string, id: string | null, lecture?: string, size?: number } | undefined} The run that the present entry of the history names. */
 function stamped() {
   const stamp = history.state?.quorumscope;
   return typeof stamp?.slot === "string" ? stamp : undefined;
+}
+
+/** The size of the module that has shown the run of the present entry. Earlier releases, which do not say, had the full one. */
+function stampedSize() {
+  const stamp = stamped();
+  return stamp ? (stamp.size ?? FULL) : SMALL;
 }
 
 // A browser may keep the state of an entry when the same address is opened anew.
@@ -40,8 +47,11 @@ const detailOf = (event) => /** @type {CustomEvent} */ (event).detail;
 export class Runs {
   #host;
   #scope;
+  #apply;
   /** @type {Handle | undefined} */
   #handle;
+  // The size of the handle's module.
+  #size = FULL;
   /** @type {AbortController | undefined} */
   #listening;
   #stores = false;
@@ -51,10 +61,12 @@ export class Runs {
   /**
    * @param {HTMLElement} host
    * @param {HTMLElement} scope The part of its shadow that holds everything.
+   * @param {(size: number, call: () => void) => void} apply Makes a call once the element has a module of that size.
    */
-  constructor(host, scope) {
+  constructor(host, scope, apply) {
     this.#host = host;
     this.#scope = scope;
+    this.#apply = apply;
   }
 
   #mayStore() {
@@ -72,14 +84,21 @@ export class Runs {
     }
   }
 
+  // The size of the module that a reload or Back needs for its stored run.
+  sizeForStart() {
+    return this.#mayStore() && isReturning() ? stampedSize() : SMALL;
+  }
+
   /**
    * Begins to keep the runs of a laboratory. Returns whether a stored run, a saved one or a lecture takes the place of the script.
    * @param {Handle} handle
+   * @param {number} size The size of its module.
    * @param {boolean} needsSource Whether the script comes from a file, which its author may have changed since.
    * @param {Map<string, string>} settings The element's attributes, and the words of its address.
    */
-  start(handle, needsSource, settings) {
+  start(handle, size, needsSource, settings) {
     this.#handle = handle;
+    this.#size = size;
     this.#stores = this.#mayStore();
     handle.keepRuns(this.#stores);
     const { signal } = (this.#listening = new AbortController());
@@ -93,10 +112,32 @@ export class Runs {
     const openSource = () => !settings.has("compare") && handle.openSource(settings.has("file"));
     if (!this.#stores) return openSource();
     listen(this.#scope, "stamp", (event) => ((this.#stamp = detailOf(event)), this.restamp()));
-    listen(window, "pagehide", () => handle.storeRun());
-    listen(document, "visibilitychange", () => document.hidden && handle.storeRun());
-    listen(window, "popstate", () => this.#returnToEntry(() => this.#resume(false)));
+    listen(window, "pagehide", () => this.#handle?.storeRun());
+    listen(document, "visibilitychange", () => document.hidden && this.#handle?.storeRun());
+    listen(window, "popstate", () => this.#followHistory());
     return isReturning() ? this.#returnToEntry(() => this.#resume(needsSource) || openSource()) : openSource();
+  }
+
+  /**
+   * Goes on in a larger module, to which the runs have been handed over.
+   * @param {Handle} handle
+   * @param {number} size
+   */
+  follow(handle, size) {
+    if (!this.#handle) return;
+    this.#handle = handle;
+    this.#size = size;
+  }
+
+  #followHistory() {
+    const entry = history.state;
+    // The run of the entry goes before its link, even while its module is still loading.
+    this.#hasResumed = stamped() !== undefined;
+    this.#apply(stampedSize(), () => {
+      // The run that was on the screen may have stamped the entry during the download.
+      if (entry !== history.state) history.replaceState(entry, "");
+      this.#returnToEntry(() => this.#resume(false));
+    });
   }
 
   /**
@@ -137,7 +178,7 @@ export class Runs {
     if (!this.#stamp) return;
     const [slot, id, hasLeftAddress, lecture] = this.#stamp;
     try {
-      history.replaceState({ ...history.state, quorumscope: { slot, id, lecture } }, "");
+      history.replaceState({ ...history.state, quorumscope: { slot, id, lecture, size: this.#size } }, "");
       if (hasLeftAddress && location.hash.startsWith("#run=")) showScenario("");
     } catch {
       // Browsers limit how often a page may do this. The run is still among the recent ones.

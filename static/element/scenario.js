@@ -1,7 +1,7 @@
 // The address of a scenario: `laboratory.html?scenario=watch`.
 
-import { text } from "./files.js";
-import { load } from "./modules.js";
+import { SCENARIOS, text } from "./files.js";
+import { MEDIUM, load } from "./modules.js";
 import { HEADER, LOAD } from "./settings.js";
 
 /**
@@ -10,10 +10,8 @@ import { HEADER, LOAD } from "./settings.js";
  * @returns {Promise<{ text: string, broken?: [string, string] }>}
  */
 export async function scenarioText(name) {
-  const module = await load(true);
-  const names = module.scenarioNames();
-  if (!names.includes(name)) {
-    const meant = module.nearest(name, names);
+  if (!SCENARIOS.includes(name)) {
+    const meant = (await load(MEDIUM, true)).exports.nearest(name, SCENARIOS);
     return { text: "", broken: [`There is no scenario “${name}”. This is the default cluster.`, meant ? `Did you mean ${meant}?` : "Scenarios, at the top of the page, lists them all."] };
   }
   try {

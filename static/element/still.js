@@ -61,7 +61,7 @@ export function reason(error) {
   if (/import|fetch|load|network|40\d|50\d/i.test(text)) {
     return [
       "This figure cannot run now: one of its files does not load. Check your connection.",
-      "The files quorumscope-figure* and quorumscope-web* have to lie beside quorum-scope.js, on a host that allows this page to load them (Access-Control-Allow-Origin).",
+      "The files quorumscope-figure*, quorumscope-laboratory* and quorumscope-web* have to lie beside quorum-scope.js, on a host that allows this page to load them (Access-Control-Allow-Origin).",
       true,
     ];
   }

@@ -97,6 +97,11 @@ impl Page {
         self.site.address()
     }
 
+    /// Refuses the files whose names end so, until it is told `None`.
+    pub(crate) fn refuse(&self, end: Option<&'static str>) {
+        self.site.refuse(end);
+    }
+
     /// A second browser at the same site, as a friend has it.
     #[track_caller]
     pub(crate) fn friend(&self) -> Browser {

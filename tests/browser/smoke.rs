@@ -25,10 +25,13 @@ fn no_request_leaves_the_host() {
     browser.open("laboratory.html");
     browser.see("quorum-scope >>> [data-server]");
     let requests = browser.requests();
-    // The element uses the preloaded module, which is compressed unless the build is a quick one.
-    let module = ["quorumscope-web_bg.wasm.gz", "quorumscope-web_bg.wasm"]
-        .into_iter()
-        .find(|name| Site::built().join(name).exists());
+    // A quick build has only the full module, and does not compress it.
+    let module = [
+        "quorumscope-laboratory_bg.wasm.gz",
+        "quorumscope-web_bg.wasm",
+    ]
+    .into_iter()
+    .find(|name| Site::built().join(name).exists());
     let names = requests.iter().filter_map(|url| url.rsplit('/').next());
     let modules: Vec<_> = names.filter(|name| name.contains(".wasm")).collect();
     assert_eq!(modules, [module.unwrap()]);

@@ -6,7 +6,7 @@ pub use said::{asks, completion, facts, members, offers, operators, zab_facts};
 
 /// The element as a whole, and its input.
 pub mod page {
-    #[cfg(feature = "full")]
+    #[cfg(feature = "laboratory")]
     pub use crate::app::live;
     #[cfg(not(target_family = "wasm"))]
     pub use crate::app::still;

@@ -34,6 +34,9 @@ mod widgets;
 
 pub use compat::*;
 
-/// Whether this build has everything. The module for plain figures is built without the feature `full`, and the
-/// compiler drops the code behind this condition.
-const FULL: bool = cfg!(feature = "full");
+/// Whether this build has the whole page, with the laboratory. The module for plain figures does not, and the compiler
+/// drops the code behind this condition.
+const FULL: bool = cfg!(feature = "laboratory");
+
+/// Whether this build also has sweeps, and the systems other than ZooKeeper. See `state::pending`.
+const ALL_SYSTEMS: bool = cfg!(feature = "full");

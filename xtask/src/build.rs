@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::process::Stdio;
 use xtask::processor;
 use xtask::shell::{build_pictures, command, root, run};
-use xtask::tools::{self, BOTH, FIGURE, FULL, SERVE, TRACE, WORKSHOP, compile, linked};
+use xtask::tools::{self, BOTH, FIGURE, FULL, LABORATORY, SERVE, TRACE, WORKSHOP, compile, linked};
 
 /// How Cargo is asked for the program that makes the page.
 pub(crate) const PAGE: &[&str] = &["--package", "xtask-page"];
@@ -14,14 +14,16 @@ pub(crate) const PAGE: &[&str] = &["--package", "xtask-page"];
 pub(crate) fn build() -> Result<()> {
     prepare()?;
     begin_pictures();
-    println!("Compiling the page's four modules for size (several minutes)");
-    let small = [
-        "--no-default-features",
-        "--features=quorumscope-core/_figure",
-    ];
-    run(compile(&[FULL]).args(["--profile", "web"]).args(small))?;
-    // Cargo gives both modules the same file name.
-    std::fs::copy(linked("web", FULL), linked("web", FIGURE))?;
+    println!("Compiling the page's five modules for size (several minutes)");
+    for (module, feature) in [
+        (FIGURE, "quorumscope-core/_figure"),
+        (LABORATORY, "laboratory"),
+    ] {
+        let features = ["--no-default-features", "--features", feature];
+        run(compile(&[FULL]).args(["--profile", "web"]).args(features))?;
+        // Cargo gives each of the element's modules the same file name.
+        std::fs::copy(linked("web", FULL), linked("web", module))?;
+    }
     compile_for_size()?;
     page("small")?;
     println!("The page is in dist/: any web host, or a folder on one, can serve it.");

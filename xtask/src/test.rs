@@ -500,9 +500,10 @@ fn wasm(tests: &mut Tests) -> Result<()> {
 }
 
 /// The browser tests that need the small module, the compressed copies or the packages.
-const NEED_PUBLISHED_PAGE: [&str; 4] = [
+const NEED_PUBLISHED_PAGE: [&str; 5] = [
     "hosts::",
     "figures::loading::",
+    "laboratory::download::",
     "the_npm_package_works",
     "its_packages_have_the_licences",
 ];

@@ -16,6 +16,10 @@ pub const SERVE: &str = "serve";
 pub const FULL: &str = "quorumscope-web";
 /// The name of the module for plain figures.
 pub const FIGURE: &str = "quorumscope-figure";
+/// The name of the module with which the laboratory begins. Of the systems, it has only ZooKeeper.
+pub const LABORATORY: &str = "quorumscope-laboratory";
+/// The modules among which the published element chooses, the smallest first.
+pub const DIVIDED: [&str; 3] = [FIGURE, LABORATORY, FULL];
 /// The name of the module that runs in the workshop's worker.
 pub const WORKSHOP: &str = "quorumscope-workshop";
 /// The name of the module of `trace.html`.

@@ -9,6 +9,7 @@ use quorumscope_tests::browser::{Browser, Site};
 use serde_json::{Value, json};
 
 const PLAIN: &str = "quorumscope-figure_bg.wasm.gz";
+const MEDIUM: &str = "quorumscope-laboratory_bg.wasm.gz";
 const FULL: &str = "quorumscope-web_bg.wasm.gz";
 const UNCOMPRESSED: &str = "quorumscope-figure_bg.wasm";
 const FIGURE: &str = "<quorum-scope id=figure show=ring start='until leader'></quorum-scope>";
@@ -88,10 +89,19 @@ fn a_page_downloads_one_module_the_smallest_that_will_do() {
         ("elections.html", PLAIN),
         (&shared("protocol raft\nservers 3"), PLAIN),
         ("page.html", FULL),
-        (&shared("protocol zab"), FULL),
-        ("embed.html?src=zab.scope", FULL),
-        ("embed.html?protocol=zab", FULL),
-        ("embed.html?show=story", FULL),
+        (&shared("protocol zab"), MEDIUM),
+        ("embed.html?src=zab.scope", MEDIUM),
+        ("embed.html?protocol=zab", MEDIUM),
+        ("embed.html?show=story", MEDIUM),
+        ("embed.html?protocol=chord", FULL),
+        ("laboratory.html", MEDIUM),
+        ("laboratory.html?scenario=zab-truncated", MEDIUM),
+        ("laboratory.html?scenario=etcd-watch-resumes", FULL),
+        ("laboratory.html?pane=sweep", FULL),
+        (
+            &shared("protocol etcd").replace("embed", "laboratory"),
+            FULL,
+        ),
     ] {
         browser.open(path);
         browser.wait_until(ALL_RUN);
@@ -100,8 +110,39 @@ fn a_page_downloads_one_module_the_smallest_that_will_do() {
 }
 
 #[test]
+fn no_chapter_downloads_two_modules() {
+    let site = site("");
+    let browser = Browser::start(&site);
+    let mut chapters = 0;
+    for file in std::fs::read_dir(Site::built()).unwrap() {
+        let file = file.unwrap();
+        let html = std::fs::read_to_string(file.path()).unwrap_or_default();
+        let name = file.file_name().into_string().unwrap();
+        if html.starts_with("<!doctype") && html.matches("<quorum-scope").count() > 1 {
+            browser.open(&name);
+            browser.wait_until(ALL_RUN);
+            assert_eq!(modules(&browser).as_array().unwrap().len(), 1, "{name}");
+            chapters += 1;
+        }
+    }
+    assert!(chapters > 30, "{chapters}");
+}
+
+#[test]
 fn the_plain_module_runs_every_raft_scenario_to_the_native_digest() {
-    let site = site(FIGURE);
+    let needs_more = ["\nprotocol ", "\noff ", "\nset file-server", "\nset load"];
+    let is_plain = |script: &str| !needs_more.iter().any(|line| script.contains(line));
+    compare_scenarios(FIGURE, PLAIN, is_plain);
+}
+
+#[test]
+fn the_medium_module_runs_every_scenario_of_zookeeper_to_the_native_digest() {
+    let is_zookeeper = |script: &str| !script.replace("\nprotocol zab", "").contains("\nprotocol ");
+    compare_scenarios(&FIGURE.replace("ring", "story"), MEDIUM, is_zookeeper);
+}
+
+fn compare_scenarios(figure: &str, module: &str, fits: impl Fn(&str) -> bool) {
+    let site = site(figure);
     let browser = running(&site);
     let mut compared = 0;
     for file in std::fs::read_dir(Site::built().join("scenarios")).unwrap() {
@@ -112,8 +153,7 @@ fn the_plain_module_runs_every_raft_scenario_to_the_native_digest() {
                 .any(|it| line.starts_with(it))
         });
         let script = lines.collect::<Vec<_>>().join("\n");
-        let needs_full = ["\nprotocol ", "\noff ", "\nset file-server", "\nset load"];
-        if needs_full.iter().any(|it| script.contains(it)) {
+        if !fits(&script) {
             continue;
         }
         let recording = browser.execute(
@@ -128,7 +168,7 @@ fn the_plain_module_runs_every_raft_scenario_to_the_native_digest() {
         compared += 1;
     }
     assert!(compared > 20, "{compared}");
-    assert_eq!(modules(&browser), json!([PLAIN]));
+    assert_eq!(modules(&browser), json!([module]));
 }
 
 #[test]
@@ -269,7 +309,7 @@ fn a_page_that_forbids_webassembly_does_not_download_the_module_again() {
 fn a_run_goes_on_while_the_full_module_fails_and_moves_when_the_connection_is_back() {
     let site = site(FIGURE);
     let browser = running(&site);
-    site.refuse(Some("quorumscope-web_bg.wasm"));
+    site.refuse(Some("_bg.wasm"));
     browser.eval("figure.show = 'time'");
     browser.see(".failed button");
     browser.eval("figure.run('crash S1'), await figure.advance(100)");
@@ -335,12 +375,12 @@ fn a_raft_figure_can_change_its_protocol_later() {
 }
 
 #[test]
-fn a_search_for_a_disaster_fetches_the_full_module() {
+fn a_search_for_a_disaster_fetches_the_medium_module() {
     let site = site(&FIGURE.replace("></", ">off majority_quorum</"));
     let browser = running(&site);
     browser.eval("await figure.act('find disaster')");
     browser.see(".disaster");
-    assert_eq!(modules(&browser), json!([PLAIN, FULL]));
+    assert_eq!(modules(&browser), json!([PLAIN, MEDIUM]));
 }
 
 #[test]
@@ -350,6 +390,16 @@ fn a_script_that_awaits_ready_downloads_only_the_full_module() {
     ));
     let browser = open(&site);
     browser.wait_until("window.done");
+    assert_eq!(modules(&browser), json!([FULL]));
+}
+
+#[test]
+fn a_script_that_awaits_the_start_of_a_zab_figure_can_load_any_protocol_at_once() {
+    let figure = FIGURE.replace("id=", "protocol=zab id=");
+    let script = "await figure.started; figure.protocol = null; figure.load('protocol etcd'); window.protocol = figure.view().protocol";
+    let site = site(&format!("{figure}<script type=module>{script}</script>"));
+    let browser = open(&site);
+    browser.wait_until("window.protocol === 'etcd'");
     assert_eq!(modules(&browser), json!([FULL]));
 }
 

@@ -58,6 +58,7 @@ impl Shell {
             _ if !FULL => {}
             Effect::Copy(script) => copy(script, self.root.clone(), on()),
             Effect::Fetch(scenario) => scenario.fetch(&self.host, on()),
+            Effect::Download => ask("download", &JsValue::NULL),
             Effect::Address { file, protocol } => {
                 ask("scenario", &Array::of2(&file.into(), &protocol.into()));
             }

@@ -13,6 +13,7 @@ use web_sys::HtmlElement;
 use yew::{AppHandle, Callback};
 
 use super::root::{App, AppProps, Msg};
+use super::screen::Screen;
 use super::shell::Shell;
 use crate::browser::frames::{clock, millis};
 use crate::browser::input_queue;
@@ -51,7 +52,7 @@ pub fn nearest(word: &str, names: Vec<String>) -> Option<String> {
 }
 
 /// The names of the scenarios that come with the page.
-#[cfg(feature = "full")]
+#[cfg(feature = "laboratory")]
 #[wasm_bindgen(js_name = scenarioNames)]
 pub fn scenario_names() -> Vec<String> {
     crate::state::scenarios::SCENARIOS
@@ -88,7 +89,7 @@ pub fn mount(
         tell: RefCell::new(Callback::noop()),
         folder: OnceCell::new(),
     });
-    #[cfg(feature = "full")]
+    #[cfg(feature = "laboratory")]
     super::live::attach(&shell);
     let props = AppProps {
         shell: shell.clone(),
@@ -144,6 +145,12 @@ impl Handle {
         let result = change(&mut self.shell.model.borrow_mut());
         self.shell.changed();
         result
+    }
+
+    /// `None` until the component has been made.
+    pub(super) fn read_screen<T>(&self, read: impl FnOnce(&Screen) -> T) -> Option<T> {
+        let app = self.app.as_ref()?.get_component()?;
+        Some(read(&app.screen))
     }
 }
 
@@ -230,20 +237,26 @@ impl Handle {
     pub fn save(&self) -> Result<String, JsError> {
         let shell = &self.shell;
         let run = shell.model.borrow_mut().save();
+        // Only the laboratory's module has more to hand over than the run.
+        let hands_over = crate::FULL && !crate::ALL_SYSTEMS;
+        let screen = hands_over.then(|| self.read_screen(Screen::hand_over));
         Ok(serde_json::to_string(&(
             run,
             &shell.attributes,
             &shell.start,
+            screen.flatten().transpose()?,
         ))?)
     }
 
-    /// Continues a saved run. Only the full module can do that.
+    /// Continues a saved run. The module for plain figures cannot do that.
     pub fn restore(&self, saved: &str) -> Result<(), JsError> {
         if !crate::FULL {
-            return Err(JsError::new("only the full module restores a run"));
+            return Err(JsError::new("the small module cannot restore a run"));
         }
-        let (run, attributes, start): (_, _, String) = serde_json::from_str(saved)?;
-        self.shell.model.replace(Model::restore(&run, &start));
+        let (run, attributes, start, screen): (_, _, String, _) = serde_json::from_str(saved)?;
+        let mut model = Model::restore(&run, &start);
+        model.handed_screen = screen;
+        self.shell.model.replace(model);
         self.shell.attributes.replace(attributes);
         self.shell.start.replace(start);
         self.shell.changed();

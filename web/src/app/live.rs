@@ -1,4 +1,4 @@
-//! What `static/live/live.js` calls to show a run of `quorumscope serve`. Only the full module has it.
+//! What `static/live/live.js` calls to show a run of `quorumscope serve`. The small module lacks it.
 
 use std::cell::Cell;
 use std::rc::{Rc, Weak};

@@ -3,17 +3,18 @@
 mod effects;
 pub mod element;
 pub(crate) mod figure;
+mod handover;
 mod inside;
 pub(crate) mod layout;
 pub mod listeners;
-#[cfg(feature = "full")]
+#[cfg(feature = "laboratory")]
 pub mod live;
 mod lower_pane;
 mod narration;
 mod pictures;
 mod present;
 pub mod root;
-#[cfg(feature = "full")]
+#[cfg(feature = "laboratory")]
 mod runs;
 pub(crate) mod screen;
 pub mod shell;

@@ -33,7 +33,7 @@ pub(crate) fn with_board(screen: &Screen, stage: Html) -> Html {
 pub(crate) fn room(screen: &Screen) -> Option<Html> {
     let rows = screen.pictures.rows.iter();
     let sections = rows.map(|picture| section(screen, picture.as_ref()?));
-    let sweep = screen.sweep.is_shown.then(|| {
+    let sweep = (crate::ALL_SYSTEMS && screen.sweep.is_shown).then(|| {
         let on_open = screen
             .on
             .reform(|script| Action::Load(script, sweep::SCENARIO));

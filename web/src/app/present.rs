@@ -178,7 +178,7 @@ fn picture(screen: &Screen, model: &Model, lecture: &Lecture) -> Html {
 }
 
 /// What `static/element/present.js` calls.
-#[cfg(feature = "full")]
+#[cfg(feature = "laboratory")]
 mod handle {
     use wasm_bindgen::prelude::wasm_bindgen;
 

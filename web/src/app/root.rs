@@ -31,7 +31,7 @@ pub struct AppProps {
 
 /// The root component.
 pub struct App {
-    screen: Screen,
+    pub(super) screen: Screen,
     frames: Frames,
     hands: Option<Hands>,
     focus: FocusKeeper,
@@ -63,6 +63,12 @@ impl Component for App {
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let (shell, screen) = (&ctx.props().shell, &mut self.screen);
+        let handed = shell.model.borrow_mut().handed_screen.take();
+        let pending = handed.filter(|_| crate::ALL_SYSTEMS);
+        // The action follows this message, which brings the view of the restored run.
+        if let Some(action) = pending.and_then(|text| screen.take_over(&text)) {
+            ctx.link().send_message(Msg::Do(action));
+        }
         let view = screen.view.clone();
         let controller = &mut screen.controller;
         let (redraw, effects) = controller.handle(&mut shell.model.borrow_mut(), &**shell, msg);

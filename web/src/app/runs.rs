@@ -1,8 +1,10 @@
-//! What `static/element/runs.js` calls to keep the laboratory's runs. Only the full module has it.
+//! What `static/element/runs.js` calls to keep the laboratory's runs. The module for plain figures lacks it.
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::element::Handle;
+use super::root::Msg;
+use crate::state::action::{Action, Request};
 use crate::state::lecture::Bookmark;
 use crate::state::library::Stamp;
 
@@ -71,7 +73,24 @@ impl Handle {
     /// Opens the text of a file, or says what is wrong with it.
     #[wasm_bindgen(js_name = openFile)]
     pub fn open_file(&self, name: &str, text: &str) {
-        self.change(|model| model.open_file(name, text));
+        let (name, text) = (name.to_owned(), text.to_owned());
+        let action = Action::Runs(Request::OpenFile { name, text });
+        self.shell.tell(Msg::Do(action));
+    }
+
+    /// Whether the reader still waits for the full module.
+    #[doc(hidden)]
+    #[wasm_bindgen(js_name = awaitsDownload)]
+    pub fn awaits_download(&self) -> bool {
+        let waits = self.read_screen(|screen| screen.download.is_some());
+        waits.unwrap_or(false)
+    }
+
+    /// Tells the reader why the full module does not load.
+    #[doc(hidden)]
+    #[wasm_bindgen(js_name = failDownload)]
+    pub fn fail_download(&self, why: String) {
+        self.shell.tell(Msg::Do(Action::DownloadFailed(why)));
     }
 
     /// Says why a file has no text.

@@ -39,7 +39,7 @@ pub(crate) struct Screen {
     pub(super) root: NodeRef,
     pub(super) ticker: Fixed<Ticker>,
     /// The draft outlives the dialog Share, because an author closes it to let the run go on.
-    pub(super) question: Rc<RefCell<QuestionDraft>>,
+    pub(crate) question: Rc<RefCell<QuestionDraft>>,
 }
 
 impl Deref for Screen {
@@ -83,7 +83,10 @@ impl Screen {
                     <ContextProvider<Option<Controls>> context={controls}>
                         { words::under(protocol, layout::page(self, model)) }
                         if let Some(percent) = model.opening() {
-                            { opening::dialog(percent, &self.on_request.reform(|()| Request::StopOpening)) }
+                            { opening::replay(percent, &self.on_request.reform(|()| Request::StopOpening)) }
+                        }
+                        if let Some(download) = &self.download {
+                            { opening::download(download.subject, &self.on.reform(|()| Action::CancelDownload)) }
                         }
                     </ContextProvider<Option<Controls>>>
                 }

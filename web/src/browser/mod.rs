@@ -9,7 +9,7 @@ pub mod frames;
 pub(crate) mod input_queue;
 pub mod picture;
 #[cfg_attr(
-    not(feature = "full"),
+    not(feature = "laboratory"),
     allow(dead_code, reason = "figures keep no runs")
 )]
 pub(crate) mod storage;
@@ -17,7 +17,7 @@ pub(crate) mod zoom;
 
 #[cfg(test)]
 pub(crate) use fake::{Date, Math, clock};
-#[cfg(all(not(test), feature = "full"))]
+#[cfg(not(test))]
 pub(crate) use frames::clock;
 #[cfg(not(test))]
 pub(crate) use js_sys::{Date, Math};

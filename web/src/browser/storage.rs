@@ -81,6 +81,11 @@ impl Store {
         self.memory.insert(name.to_owned(), text.to_owned());
     }
 
+    /// The texts that are in memory only.
+    pub(crate) const fn remembered(&self) -> &BTreeMap<String, String> {
+        &self.memory
+    }
+
     pub(crate) fn remove(&mut self, name: &str) {
         self.memory.remove(name);
         if let Some(storage) = &self.storage {

@@ -384,11 +384,11 @@ pub(crate) fn has_cards(view: &View) -> bool {
 }
 
 pub(crate) fn is_chubby(view: &View) -> bool {
-    crate::FULL && view.protocol.has(Ability::SessionLeases)
+    crate::ALL_SYSTEMS && view.protocol.has(Ability::SessionLeases)
 }
 
 pub(crate) fn is_etcd(view: &View) -> bool {
-    crate::FULL && view.protocol.has(Ability::Revisions)
+    crate::ALL_SYSTEMS && view.protocol.has(Ability::Revisions)
 }
 
 /// Why what a lecturer does under Raft cannot be done here.

@@ -176,6 +176,12 @@ pub enum Action {
     /// Fold a guide in the story's column away, or unfold it.
     #[doc(hidden)]
     Fold(GuideKind),
+    /// Stop waiting for the full module.
+    #[doc(hidden)]
+    CancelDownload,
+    /// The full module does not load, for this reason.
+    #[doc(hidden)]
+    DownloadFailed(String),
 }
 
 /// The two guides that the story's column can hold at once.
@@ -200,6 +206,10 @@ pub enum Request {
     Remove(String),
     StopOpening,
     ChooseFile,
+    OpenFile {
+        name: String,
+        text: String,
+    },
     SaveFile,
     /// Save each run in which the reader has acted as a file, all in one archive.
     SaveAllFiles,

@@ -21,7 +21,7 @@ pub mod keys;
 pub(crate) mod launch;
 pub(crate) mod lecture;
 #[cfg_attr(
-    not(feature = "full"),
+    not(feature = "laboratory"),
     allow(dead_code, reason = "figures keep no runs")
 )]
 pub(crate) mod library;
@@ -30,6 +30,7 @@ pub mod model;
 pub mod narrator;
 pub(crate) mod pace;
 pub mod pane;
+pub(crate) mod pending;
 pub mod playback;
 pub(crate) mod programs;
 pub mod scenarios;

@@ -9,8 +9,9 @@ mod causes;
 mod checkpoint;
 mod companions;
 mod console;
+mod handover;
 #[cfg_attr(
-    not(feature = "full"),
+    not(feature = "laboratory"),
     allow(dead_code, reason = "figures keep no runs")
 )]
 mod keeping;
@@ -18,7 +19,7 @@ mod lesson;
 mod live;
 mod mistakes;
 #[cfg_attr(
-    not(feature = "full"),
+    not(feature = "laboratory"),
     allow(dead_code, reason = "figures keep no runs")
 )]
 mod opening;
@@ -106,6 +107,8 @@ pub struct Model {
     is_begun_by_hand: bool,
     /// Where its runs are kept, if this is a laboratory.
     pub(crate) keeping: Option<Box<keeping::Keeping>>,
+    /// What the screen of another module has handed over with this run, until this module's screen takes it.
+    pub(crate) handed_screen: Option<String>,
     /// How many rows the story shows at most.
     pub(crate) story_rows: usize,
     /// The subject of the row that the reader has clicked last, and its place among the rows with that subject.
@@ -200,6 +203,7 @@ impl Model {
             acts: 0,
             is_begun_by_hand: false,
             keeping: None,
+            handed_screen: None,
             story_rows: snapshot::ROWS_SHOWN,
             picked_row: None,
             player,

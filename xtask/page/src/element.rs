@@ -36,9 +36,9 @@ const ZIP_LICENCE: &str =
     "/*! client-zip, copyright David Junger. MIT licence: see THIRD-PARTY-NOTICES.txt */";
 
 /// Writes the element as native ES modules, which needs no esbuild.
-pub(crate) fn write_unbundled(folder: &Path, plain: &str) -> Result<()> {
+pub(crate) fn write_unbundled(folder: &Path, modules: &[&str]) -> Result<()> {
     let sources = folder.join("element");
-    copy_sources(folder, &sources, "../", plain)?;
+    copy_sources(folder, &sources, "../", modules)?;
     fs::write(folder.join(SCRIPT), "import \"./element/main.js\";\n")?;
     // A browser must not take some of the modules from its cache of an earlier release.
     let modules = fs::read_dir(sources)?.map(|entry| entry.map(|entry| entry.path()));
@@ -60,9 +60,9 @@ pub(crate) fn write_unbundled(folder: &Path, plain: &str) -> Result<()> {
 }
 
 /// Writes the script that looks for the other files beside itself.
-pub(crate) fn write_bundle(folder: &Path, plain: &str) -> Result<()> {
+pub(crate) fn write_bundle(folder: &Path, modules: &[&str]) -> Result<()> {
     let sources = target().join("element");
-    copy_sources(folder, &sources, "./", plain)?;
+    copy_sources(folder, &sources, "./", modules)?;
     fs::create_dir_all(folder.join("element"))?;
     for module in ON_REQUEST {
         fs::copy(sources.join(module), folder.join("element").join(module))?;
@@ -77,7 +77,7 @@ pub(crate) fn write_bundle(folder: &Path, plain: &str) -> Result<()> {
 /// Writes the single file into `folder`, and the two modules of the npm package into `npm`.
 pub(crate) fn write_self_contained(folder: &Path, npm: &Path) -> Result<()> {
     let sources = target().join("element");
-    copy_sources(folder, &sources, "./", FULL)?;
+    copy_sources(folder, &sources, "./", &[FULL])?;
     fs::rename(sources.join("files.inside.js"), sources.join("files.js"))?;
     fs::copy(folder.join(format!("{FULL}.js")), sources.join("glue.js"))?;
     fs::write(sources.join("inside.js"), inside(folder)?)?;
@@ -99,15 +99,15 @@ pub(crate) fn write_self_contained(folder: &Path, npm: &Path) -> Result<()> {
 
 /// Copies the element's modules, and adds the zip library, and `built.js` with the constants that only the build knows.
 /// `base` leads from the script that a browser runs to the other files, which are in `folder`.
-fn copy_sources(folder: &Path, to: &Path, base: &str, plain: &str) -> Result<()> {
+fn copy_sources(folder: &Path, to: &Path, base: &str, modules: &[&str]) -> Result<()> {
     crate::pages::copy(&root().join("static/element"), to, &[])?;
     let library = fs::read_to_string(root().join(ZIP).join("index.js"))?;
     fs::write(to.join("zip.js"), format!("{ZIP_LICENCE}\n{library}"))?;
     let constants = [
         ("BASE", json!(base)),
         ("RELEASE", json!(RELEASE)),
-        ("PLAIN_MODULE", json!(plain)),
-        ("FULL_MODULE", json!(FULL)),
+        ("MODULES", json!(modules)),
+        ("SCENARIOS", json!(scenarios()?.keys().collect::<Vec<_>>())),
         ("HAS_GZIP", json!(gzip::path(folder, FULL).exists())),
         ("STYLE", json!(styles("css/quorum-scope.css")?)),
         ("PANEL_STYLE", json!(styles(PANELS)?)),
@@ -126,20 +126,29 @@ fn inside(folder: &Path) -> Result<String> {
         gzip::compress(&fs::read(path.with_extension(""))?, Compression::fast())?
     };
     let wasm = BASE64_STANDARD.encode(packed);
-    let mut files = BTreeMap::new();
-    for entry in fs::read_dir(root().join("scenarios"))? {
-        let path = entry?.path();
-        if path.extension().is_some_and(|it| it == "scope")
-            && let Some(name) = path.file_name()
-        {
-            let name = format!("scenarios/{}", name.display());
-            files.insert(name, fs::read_to_string(&path)?);
-        }
-    }
+    let files: BTreeMap<_, _> = (scenarios()?.into_iter())
+        .map(|(name, script)| (format!("scenarios/{name}.scope"), script))
+        .collect();
     Ok(format!(
         "export * as module from \"./glue.js\";\nexport const wasm = \"{wasm}\";\nexport const files = {};\n",
         json!(files)
     ))
+}
+
+/// The script of each scenario, by its name.
+fn scenarios() -> Result<BTreeMap<String, String>> {
+    let mut scripts = BTreeMap::new();
+    for entry in fs::read_dir(root().join("scenarios"))? {
+        let path = entry?.path();
+        if path
+            .extension()
+            .is_some_and(|extension| extension == "scope")
+            && let Some(name) = path.file_stem()
+        {
+            scripts.insert(name.display().to_string(), fs::read_to_string(&path)?);
+        }
+    }
+    Ok(scripts)
 }
 
 fn bundle(entry: &Path, output: &Path, options: &[&str]) -> Result<()> {

@@ -22,7 +22,7 @@ export interface QuorumEventMap {
   change: CustomEvent<{ time: number; playing: boolean; run: number; disaster?: boolean; acts?: number; steps?: number; step?: number; arrived?: boolean; done?: boolean }>;
   /** `quorum-violation`: an invariant was violated, and the run has stopped. */
   violation: CustomEvent<{ time: number; invariant: string; what: string }>;
-  /** `quorum-error`: the element could not start, could not download the full module, or has stopped after an internal error. */
+  /** `quorum-error`: the element could not start, could not download a larger module, or has stopped after an internal error. */
   error: CustomEvent<{ message: string }>;
 }
 

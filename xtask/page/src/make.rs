@@ -9,13 +9,13 @@ use std::path::{Path, PathBuf};
 use std::thread;
 use wasm_bindgen_cli_support::{Bindgen, Output};
 use xtask::shell::{root, run, target};
-use xtask::tools::{self, ESBUILD, FIGURE, FULL, SERVE, WASM_OPT, linked};
+use xtask::tools::{self, DIVIDED, ESBUILD, FIGURE, FULL, LABORATORY, SERVE, WASM_OPT, linked};
 
 /// Makes `dist/` out of a quick build, in which every figure uses the full module.
 pub(crate) fn quick() -> Result<()> {
     let folder = begin(false)?;
     write_modules(&folder, SERVE)?;
-    write_scripts(&folder, FULL)?;
+    write_scripts(&folder, &[FULL])?;
     finish(&folder)
 }
 
@@ -26,29 +26,28 @@ pub(crate) fn for_install() -> Result<()> {
     pages::lay_out(&folder, false)?;
     write_modules(&folder, SERVE)?;
     gzip::write(&folder, FULL)?;
-    pages::preload_gzip(&folder)?;
-    write_scripts(&folder, FULL)
+    write_scripts(&folder, &[FULL])
 }
 
-/// Makes `dist/` out of the two release builds. Fails if a download is over its budget.
+/// Makes `dist/` out of the three release builds. Fails if a download is over its budget.
 pub(crate) fn small() -> Result<()> {
     let folder = begin(true)?;
-    for module in [FIGURE, FULL] {
+    for module in DIVIDED {
         bind("web", module, &folder)?;
         shrink(&folder, module)?;
     }
     // Zopfli takes seconds for each module, and uses one core.
     thread::scope(|scope| {
-        let figure = scope.spawn(|| {
-            gzip::write(&folder, FIGURE)?;
+        let others = scope.spawn(|| {
+            gzip::write(&folder, LABORATORY)?;
             trace::write(&folder, "web")?;
             workshop::write(&folder, "web")
         });
+        gzip::write(&folder, FIGURE)?;
         gzip::write(&folder, FULL)?;
-        figure.join().unwrap_or_else(|panic| resume_unwind(panic))
+        others.join().unwrap_or_else(|panic| resume_unwind(panic))
     })?;
-    pages::preload_gzip(&folder)?;
-    write_scripts(&folder, FIGURE)?;
+    write_scripts(&folder, &DIVIDED)?;
     minify(&folder, element::SCRIPT)?;
     finish(&folder)?;
     weight::check(&root().join("dist"))
@@ -61,12 +60,11 @@ pub(crate) fn for_trunk(profile: &str) -> Result<()> {
     pages::complete(&folder)?;
     write_modules(&folder, profile)?;
     if profile == SERVE {
-        return write_scripts(&folder, FULL);
+        return write_scripts(&folder, &[FULL]);
     }
     shrink(&folder, FULL)?;
     gzip::write(&folder, FULL)?;
-    pages::preload_gzip(&folder)?;
-    write_scripts(&folder, FULL)?;
+    write_scripts(&folder, &[FULL])?;
     minify(&folder, element::SCRIPT)
 }
 
@@ -138,12 +136,12 @@ fn name_by_size(output: &mut Output) {
     }
 }
 
-/// Writes the element's scripts. `plain` names the module that plain figures load.
-fn write_scripts(folder: &Path, plain: &str) -> Result<()> {
+/// Writes the element's scripts, which choose among these modules.
+fn write_scripts(folder: &Path, modules: &[&str]) -> Result<()> {
     if !tools::has_npm_tools() {
-        return element::write_unbundled(folder, plain);
+        return element::write_unbundled(folder, modules);
     }
-    element::write_bundle(folder, plain)?;
+    element::write_bundle(folder, modules)?;
     element::write_self_contained(folder, &package::npm_folder())
 }
 

@@ -99,13 +99,6 @@ fn add_course(folder: &Path, draws: bool) -> Result<()> {
     quorumscope_site::write(&files, folder)
 }
 
-/// Makes the laboratory preload the file that the element fetches in a release build.
-pub(crate) fn preload_gzip(folder: &Path) -> Result<()> {
-    let page = folder.join("laboratory.html");
-    let html = fs::read_to_string(&page)?.replace("_bg.wasm?", "_bg.wasm.gz?");
-    Ok(fs::write(page, html)?)
-}
-
 fn copy_all(folder: &Path) -> Result<()> {
     for source in COPIED {
         copy(&root().join("static").join(source), folder, &[])?;

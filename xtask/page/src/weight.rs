@@ -5,7 +5,7 @@ use anyhow::{Context, Result, ensure};
 use flate2::Compression;
 use std::fs;
 use std::path::Path;
-use xtask::tools::{self, FIGURE, FULL};
+use xtask::tools::{self, FIGURE, FULL, LABORATORY};
 
 /// A limit on all that a reader downloads with one module.
 struct Budget {
@@ -16,7 +16,7 @@ struct Budget {
     cure: &'static str,
 }
 
-const BUDGETS: [Budget; 2] = [
+const BUDGETS: [Budget; 3] = [
     Budget {
         module: FIGURE,
         name: "a Raft figure",
@@ -24,14 +24,20 @@ const BUDGETS: [Budget; 2] = [
         cure: "Put code that it does not need behind a Cargo feature: see docs/development/building.md",
     },
     Budget {
+        module: LABORATORY,
+        name: "the laboratory",
+        bytes: 2_120_000,
+        cure: "Put code that only other systems need behind a Cargo feature: see docs/development/building.md",
+    },
+    Budget {
         module: FULL,
         name: "the full module",
-        bytes: 2_650_000,
+        bytes: 2_720_000,
         cure: "Shrink one of its largest parts, which are listed above",
     },
 ];
 
-/// Prints the size of both downloads. Fails if one is over its budget.
+/// Prints the size of each download. Fails if one is over its budget.
 pub(crate) fn check(dist: &Path) -> Result<()> {
     if !tools::has_npm_tools() {
         println!("The size budget is not checked, because wasm-opt and esbuild are missing");
@@ -79,9 +85,9 @@ fn download(dist: &Path, module: &str) -> Result<(usize, usize)> {
 mod tests {
     #[test]
     fn a_byte_over_the_budget_fails_the_build() {
-        for (budget, bytes) in super::BUDGETS.iter().zip([1_090_000, 2_650_000]) {
-            assert!(budget.check(bytes).is_ok());
-            assert!(budget.check(bytes + 1).is_err());
+        for budget in super::BUDGETS {
+            assert!(budget.check(budget.bytes).is_ok());
+            assert!(budget.check(budget.bytes + 1).is_err());
         }
     }
 }

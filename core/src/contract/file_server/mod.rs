@@ -19,7 +19,7 @@ pub(crate) use message::Content;
 pub use message::{Message, MessageKind};
 
 /// Whether this build holds the file server's code.
-pub(crate) const IS_ENABLED: bool = cfg!(feature = "small-systems");
+pub(crate) const IS_ENABLED: bool = cfg!(feature = "file-server");
 
 /// The file server stands among the clients, under the letter F. Under Chubby it can be a client of the cell.
 pub(crate) const ID: ClientId = ClientId::F;

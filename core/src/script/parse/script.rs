@@ -43,6 +43,7 @@ pub(crate) fn read_with_warnings(
         ..Names::default()
     });
     reader.lines(text);
+    reader.refuse_disabled_protocol();
     let settings = reader.settings(text);
     let warnings = std::mem::take(&mut reader.warnings);
     let script = reader.finish()?;
@@ -210,6 +211,18 @@ impl Reader {
         // The header spells the setting out, so that it survives when this release records the run again.
         let implied = self.header.implied_setting();
         self.header.settings.extend(implied);
+    }
+
+    /// A build without a system's Cargo feature knows its name, and would panic when its servers boot.
+    fn refuse_disabled_protocol(&mut self) {
+        let protocol = self.header.protocol;
+        if !protocol.is_enabled() {
+            let line = self.given.get("protocol").copied().unwrap_or(1);
+            let reason = format!("this build does not include {}", protocol.title());
+            // The other errors may only come from the missing words of that system.
+            self.errors.errors.clear();
+            self.error_at(line, Problem::because(&reason));
+        }
     }
 
     /// What the cluster is made of, unless the header is wrong.

@@ -7,6 +7,7 @@ use quorumscope_core::history::{Player, QuestionPoint, Quiz, Timed};
 use quorumscope_core::script::limits::{MAX_CHOICES, MAX_TEXT};
 use quorumscope_core::script::{Choice, parse};
 use quorumscope_core::time::{Duration, Time};
+use serde::{Deserialize, Serialize};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
@@ -21,13 +22,14 @@ const MAX_NAMED: usize = 3;
 const EXTENSION: Duration = Duration::from_secs(1);
 
 /// What the author has typed and ticked. An empty answer does not count.
-#[derive(PartialEq, Default)]
+#[derive(Clone, PartialEq, Default, Serialize, Deserialize)]
 pub(crate) struct QuestionDraft {
     question: String,
     answers: [(String, bool); MAX_CHOICES],
     reason: String,
     is_extended: bool,
     /// The chosen instant, and the commands before the question.
+    #[serde(skip)]
     place: Option<(Time, Vec<Timed>)>,
 }
 

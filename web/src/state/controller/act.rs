@@ -34,6 +34,9 @@ impl<P: Pictures> Controller<P> {
                 "Open Share, and try that on the copy behind its link.",
             );
         }
+        if FULL && self.defer(model, host, &action) {
+            return;
+        }
         let acts = model.acts;
         self.route(model, host, action);
         // Keys and typed lines act, too.
@@ -107,6 +110,8 @@ impl<P: Pictures> Controller<P> {
             Action::WhatIf(wish) if FULL => self.what_if(model, wish),
             Action::Beside(beside) => self.put_beside(model, beside),
             Action::CompareWith(branch) if FULL => self.compare_with(model, branch),
+            Action::CancelDownload => self.download = None,
+            Action::DownloadFailed(why) if FULL => self.handle_failed_download(model, &why),
 
             // A closer look at one thing.
             Action::Inspect(target) => self.inspect(model, target),
@@ -206,6 +211,7 @@ impl<P: Pictures> Controller<P> {
             | Action::Disaster(_)
             | Action::WhatIf(_)
             | Action::CompareWith(_)
+            | Action::DownloadFailed(_)
             | Action::Follow(..)
             | Action::FollowNode(_)
             | Action::Members(_)

@@ -23,6 +23,8 @@ pub(crate) enum Effect {
     Copy(String),
     /// Fetch a scenario's script, and send `Action::Load`.
     Fetch(&'static Scenario),
+    /// Fetch the full module, and move there, or send `Action::DownloadFailed`.
+    Download,
     /// Enter or leave the full screen.
     FullScreen,
     /// Stop filling the window, and give the focus back to the host page.

@@ -5,6 +5,7 @@
 
 mod act;
 mod change;
+mod download;
 mod effect;
 mod explore;
 mod frame;
@@ -90,6 +91,11 @@ pub(crate) trait Host {
         false
     }
 
+    /// Whether the element's module can run every system, and sweeps.
+    fn has_all_systems(&self) -> bool {
+        crate::ALL_SYSTEMS
+    }
+
     /// Whether the figure belongs to a question of its page that has no answer yet.
     fn is_unanswered(&self) -> bool {
         self.attribute("data-unanswered").is_some()
@@ -139,6 +145,7 @@ pub(crate) struct Controller<P> {
     pub(crate) sharing: Option<Sharing>,
     pub(crate) presenting: present::Presenting,
     pub(crate) typed_logs: TypedLogs,
+    pub(crate) download: Option<download::Download>,
     /// Figures and the live laboratory keep no runs.
     pub(crate) run_menu: Option<RunMenu>,
     /// The laboratory's first frame has only the stage. A browser compiles each function at its first call, so the panels, the
@@ -191,6 +198,7 @@ impl<P: Pictures> Controller<P> {
             sharing: None,
             presenting: present::Presenting::default(),
             typed_logs: Fixed::new(None.into()),
+            download: None,
             run_menu: None,
             parameters_of: None,
             pane_attribute: None,

@@ -5,7 +5,6 @@ use std::rc::Rc;
 use quorumscope_core::view::{About, Part, Scope, Sentence, clients_first};
 
 use super::{Controller, Detail, Effect, Host, PictureInput, Pictures, Redraw};
-use crate::FULL;
 use crate::fixed::Fixed;
 use crate::input::face::Face;
 use crate::state::action::Timer;
@@ -15,6 +14,7 @@ use crate::state::headline::{self, Candidate, Source};
 use crate::state::model::{Model, Performance};
 use crate::state::snapshot;
 use crate::state::tries::Suggested;
+use crate::{ALL_SYSTEMS, FULL};
 
 impl<P: Pictures> Controller<P> {
     pub(super) fn refresh(&mut self, model: &mut Model, host: &impl Host) -> Redraw {
@@ -56,8 +56,10 @@ impl<P: Pictures> Controller<P> {
             if let Some(state) = self.pictures.state() {
                 candidates.push(Candidate::whole(Source::Picture, state.clone()));
             }
-            let words = host.attribute("sweep");
-            candidates.extend(self.sweep.take(&self.desk, words.as_deref(), model));
+            if ALL_SYSTEMS {
+                let words = host.attribute("sweep");
+                candidates.extend(self.sweep.take(&self.desk, words.as_deref(), model));
+            }
             if model.disaster.as_ref().is_some_and(Disaster::is_searching) {
                 self.start_timer(Timer::Search, 0.0);
             }

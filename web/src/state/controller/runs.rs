@@ -77,6 +77,7 @@ impl<P: Pictures> Controller<P> {
             }
             Request::StopOpening => model.stop_opening(),
             Request::ChooseFile => self.effects.push(Effect::ChooseFile),
+            Request::OpenFile { name, text } => model.open_file(&name, &text),
             Request::SaveFile => self.effects.push(Effect::SaveFile {
                 name: format!("{}.scope", model.player().header().protocol),
                 text: model.file(),

@@ -52,7 +52,7 @@ impl Bookmark {
     }
 
     #[cfg_attr(
-        not(feature = "full"),
+        not(feature = "laboratory"),
         allow(dead_code, reason = "figures keep no runs")
     )]
     pub(crate) fn read(text: &str) -> Option<Self> {

@@ -4,6 +4,7 @@
 //! finds the very run that it left, whatever other tabs do. The *recent runs*, which all tabs share, hold each run in which
 //! the reader has acted, and the *viewed* runs that the reader has left without acting.
 
+mod handover;
 mod limits;
 pub(crate) mod record;
 
@@ -12,6 +13,7 @@ use std::collections::BTreeMap;
 use quorumscope_core::script::Protocol;
 use quorumscope_core::spec::Ability;
 
+pub(crate) use self::handover::Handover;
 pub(crate) use self::limits::{MAX_RUN_BYTES, MAX_VIEWED_RUNS};
 use self::limits::{put, viewed_runs};
 use self::record::{Head, Record, Unreadable};

@@ -122,13 +122,10 @@ impl Record {
 
     /// The title of the run's script, or else its first question.
     pub(crate) fn subject(&self) -> Option<String> {
-        let source = self.run.source();
-        // My runs asks this of every stored run, and most have neither.
-        if !source.contains("title") && !source.contains("ask") {
-            return None;
-        }
-        let mut steps = script::parse(source).ok()?.steps.into_iter();
-        steps.find_map(|step| match step.value {
+        // Each line is read alone, because a module cannot read the operations of a system that it lacks.
+        let lines = self.run.source().lines();
+        let mut lines = lines.filter(|line| line.contains("title") || line.contains("ask"));
+        lines.find_map(|line| match script::parse_line(line, 1).ok()?? {
             Step::Title(text) | Step::Ask { question: text, .. } => Some(text),
             _ => None,
         })

@@ -16,8 +16,8 @@ impl Model {
 
     /// Continues the run of a checkpoint. The run is paused, because its next event may have caused the panic.
     #[cfg_attr(
-        not(feature = "full"),
-        allow(dead_code, reason = "only the full module recovers a run")
+        not(feature = "laboratory"),
+        allow(dead_code, reason = "the small module recovers no run")
     )]
     pub(crate) fn recover(&mut self, checkpoint: &str) -> Result<(), String> {
         let (archive, is_compared): (Archive, bool) =

@@ -123,7 +123,7 @@ impl Model {
         result
     }
 
-    fn record(&self) -> Record {
+    pub(super) fn record(&self) -> Record {
         let (player, title) = (&self.player, self.keeping.as_ref());
         let title = title.and_then(|keeping| keeping.scenario);
         let scenario = SCENARIOS.iter().find(|known| Some(known.title) == title);

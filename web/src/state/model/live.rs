@@ -12,7 +12,7 @@ use crate::state::action::Action;
 pub(crate) type Remote = Rc<dyn Fn(&str)>;
 
 #[cfg_attr(
-    not(feature = "full"),
+    not(feature = "laboratory"),
     expect(dead_code, reason = "only the laboratory follows a run")
 )]
 impl Model {

@@ -316,6 +316,15 @@ impl Model {
         self.notices.extend(opening.notice);
     }
 
+    /// Takes what a record says beside its run, which must be this model's.
+    pub(super) fn watch_as_in(&mut self, record: &Record) {
+        let (watching, branches) = (record.watching, self.player.branches().len());
+        self.is_compared = watching.is_compared;
+        self.is_begun_by_hand = watching.is_begun_by_hand;
+        self.edited_deck = record.deck.as_deref().map(Deck::read);
+        self.other_branch = (watching.other_branch).filter(|other| (*other as usize) < branches);
+    }
+
     fn show_record(&mut self, restorer: Restorer, record: Record, from: Origin) {
         let (player, differences) = restorer.finish();
         let mut model = Self::open(record.run.source(), &[]);
@@ -325,13 +334,10 @@ impl Model {
         } else {
             model.origin = player.clone();
         }
-        let (watching, branches) = (record.watching, player.branches().len());
+        let watching = record.watching;
         model.player = player;
         self.replace(model);
-        self.is_compared = watching.is_compared;
-        self.is_begun_by_hand = watching.is_begun_by_hand;
-        self.edited_deck = record.deck.as_deref().map(Deck::read);
-        self.other_branch = (watching.other_branch).filter(|other| (*other as usize) < branches);
+        self.watch_as_in(&record);
         let file = record.head.scenario.as_deref();
         let scenario = SCENARIOS.iter().find(|known| Some(known.file) == file);
         let is_addressed = from.is_addressed();

@@ -1,10 +1,11 @@
-//! Carries a run from the module for plain figures to the full one. They share no memory, so the run is replayed.
+//! Carries a run from one module to a larger one. They share no memory, so the run is replayed.
 
 use quorumscope_core::history::{Player, Stop};
 use quorumscope_core::time::Time;
 use serde::{Deserialize, Serialize};
 
 use super::Model;
+use super::handover::Handover;
 use crate::state::playback::Speed;
 
 /// The current branch of a run, and how it is watched. Times are microseconds.
@@ -23,13 +24,18 @@ pub(crate) struct Saved {
     speed: Option<f64>,
     number: u32,
     violations: usize,
+    /// A [`Handover`], which takes the place of the current branch. It is a text, so that the module for plain figures
+    /// needs no code to write it.
+    whole: Option<String>,
 }
 
 impl Model {
     pub(crate) fn save(&mut self) -> Saved {
+        let whole = crate::FULL.then(|| serde_json::to_string(&self.hand_over()));
+        let whole = whole.and_then(Result::ok);
         // A command of the reader's leaves the rest of the script behind on another branch.
         let has_acted = self.acts > 0 || self.player.branches().len() > 1;
-        let is_changed = has_acted && steps_left(&self.player) == 0;
+        let is_changed = whole.is_none() && has_acted && steps_left(&self.player) == 0;
         Saved {
             source: self.source.clone(),
             origin: self.origin.now().as_micros(),
@@ -41,6 +47,7 @@ impl Model {
             speed: (!self.playback.adapts).then(|| self.playback.speed.slider()),
             number: self.number,
             violations: self.violations,
+            whole,
         }
     }
 
@@ -52,13 +59,10 @@ impl Model {
             // A shared link begins at its own instant.
             replay(&mut model.origin, saved.origin, usize::MAX);
         }
-        if let Some(script) = &saved.changed {
-            let changed = Self::open(script, &[]);
-            (model.player, model.notices) = (changed.player, changed.notices);
-        }
-        replay(&mut model.player, saved.end, saved.steps_left);
-        if saved.now < saved.end {
-            model.seek(Time::from_micros(saved.now));
+        let whole = saved.whole.as_deref().filter(|_| crate::ALL_SYSTEMS);
+        match whole.and_then(|text| serde_json::from_str::<Handover>(text).ok()) {
+            Some(handover) => model.take_over(handover),
+            None => model.replay_branch(saved),
         }
         if let Some(speed) = saved.speed {
             model.set_speed(Speed::from_slider(speed));
@@ -66,6 +70,17 @@ impl Model {
         model.playback.playing = saved.playing;
         (model.number, model.violations) = (saved.number, saved.violations);
         model
+    }
+
+    fn replay_branch(&mut self, saved: &Saved) {
+        if let Some(script) = &saved.changed {
+            let changed = Self::open(script, &[]);
+            (self.player, self.notices) = (changed.player, changed.notices);
+        }
+        replay(&mut self.player, saved.end, saved.steps_left);
+        if saved.now < saved.end {
+            self.seek(Time::from_micros(saved.now));
+        }
     }
 }
 

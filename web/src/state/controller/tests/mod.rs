@@ -12,6 +12,7 @@ mod compare;
 mod console;
 mod controls;
 mod coordination;
+mod download;
 mod effects;
 mod embedded;
 mod etcd;

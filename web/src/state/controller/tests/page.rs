@@ -13,6 +13,7 @@ use crate::browser::fake::{CLOCK, clock};
 use crate::input::settings::Attribute;
 use crate::state::action::{Action, Timer};
 use crate::state::controller::{Controller, Effect, Host, Input, Redraw};
+use crate::state::desk::Desk;
 use crate::state::keys::{self, Focus, Press};
 use crate::state::launch::launch;
 use crate::state::model::Model;
@@ -33,6 +34,9 @@ const SHOWN: [&str; 9] = [
     "show", "start", "paused", "compare", "sweep", "subject", "pane", "theme", "scenario",
 ];
 
+/// An element with this attribute stands for the laboratory's module, which lacks the other systems.
+const ONLY_ZOOKEEPER: &str = "only-zookeeper";
+
 /// The element's attributes.
 #[derive(Default)]
 pub(super) struct Attributes(pub(super) BTreeMap<String, String>);
@@ -48,6 +52,10 @@ impl Host for Attributes {
 
     fn clock(&self) -> f64 {
         clock()
+    }
+
+    fn has_all_systems(&self) -> bool {
+        !self.0.contains_key(ONLY_ZOOKEEPER)
     }
 }
 
@@ -100,15 +108,8 @@ impl Page {
         let settings: Vec<Attribute> = settings.map(owned).collect();
         let [show, start] = ["show", "start"].map(|name| host.attribute(name).unwrap_or_default());
         let (mut model, desk) = launch(script, fragment, &show, &start, &settings);
-        let controller = Controller::new(desk, &mut model, &host);
-        let folder = "https://example.org/".into();
         let mut page = Self {
-            screen: Screen::new(
-                controller,
-                Callback::noop(),
-                folder,
-                Callback::from(|()| String::new()),
-            ),
+            screen: new_screen(desk, &mut model, &host),
             model,
             host,
             effects: Vec::new(),
@@ -132,6 +133,29 @@ impl Page {
             page.call(Model::begin);
         }
         page
+    }
+
+    /// From now on, the page behaves as in the laboratory's module.
+    pub(super) fn without_other_systems(mut self) -> Self {
+        self.host.0.insert(ONLY_ZOOKEEPER.into(), String::new());
+        self
+    }
+
+    /// Moves the run into the full module, as `static/element/element.js` does. Only texts get there.
+    pub(super) fn move_to_full_module(&mut self) {
+        let run = serde_json::to_string(&self.model.save()).unwrap();
+        let screen = self.screen.hand_over().unwrap();
+        self.host.0.remove(ONLY_ZOOKEEPER);
+        self.timers.clear();
+        let (_, desk) = launch("", "", "laboratory", "", &[]);
+        self.model = Model::restore(&serde_json::from_str(&run).unwrap(), "");
+        self.screen = new_screen(desk, &mut self.model, &self.host);
+        let pending = self.screen.take_over(&screen);
+        self.send(Input::Poked);
+        if let Some(action) = pending {
+            self.act(action);
+        }
+        self.frame();
     }
 
     /// The default cluster, standing still at its beginning.
@@ -320,6 +344,13 @@ impl Page {
     pub(super) fn view(&self) -> Value {
         serde_json::to_value(self.model.whole_view()).unwrap()
     }
+}
+
+fn new_screen(desk: Desk, model: &mut Model, host: &Attributes) -> Screen {
+    let controller = Controller::new(desk, model, host);
+    let address = Callback::from(|()| String::new());
+    let folder = "https://example.org/".into();
+    Screen::new(controller, Callback::noop(), folder, address)
 }
 
 /// The leader, if all servers that are up agree on it and on its term.
