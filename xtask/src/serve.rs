@@ -14,8 +14,8 @@ use xtask::site::{self, File};
 
 /// The port that is tried first.
 const PORT: u16 = 8080;
-/// What the page is made of.
-const SOURCES: [&str; 7] = [
+/// What the page is made of. The manual takes the tool's options and the element's members from their sources.
+const SOURCES: [&str; 10] = [
     "core",
     "trace",
     "web",
@@ -23,6 +23,9 @@ const SOURCES: [&str; 7] = [
     "scenarios",
     "course",
     "docs",
+    "CHANGELOG.md",
+    "cli/src/commands",
+    "xtask/page/src",
 ];
 /// How long no file must have changed before a build begins: editors write several at once.
 const QUIET: Duration = Duration::from_millis(100);
