@@ -250,7 +250,7 @@ class Asked {
       this.figure.inert = true;
       await this.restore();
     }
-    await this.figure.running;
+    await this.figure.started;
     // A recording of a task begins with all that was done before the reader came.
     this.begun = this.figure.script;
   }

@@ -113,7 +113,7 @@ const headerOf = (figure) => String(figure.script.match(/^(protocol|servers|seed
 async function authorsHeader(figure) {
   const attributes = () => [...HEADER, ...LOAD].map((name) => figure.getAttribute(name)).join();
   const given = attributes();
-  await figure.running;
+  await figure.started;
   return attributes() === given ? headerOf(figure) : undefined;
 }
 
@@ -159,7 +159,7 @@ export class QuorumQuestion extends HTMLElement {
     followTheme();
     this.begin();
     // The build that has shuffled the choices has also checked the question.
-    if (!this.order) this.figure.running.then(() => this.#check());
+    if (!this.order) this.figure.started.then(() => this.#check());
   }
 
   // Shows a mistake as soon as the page has loaded, so that the author meets it before any student does.
@@ -281,7 +281,7 @@ export class QuorumQuestion extends HTMLElement {
     const hadFocus = this.shadowRoot.activeElement !== null || document.activeElement === document.body;
     try {
       const header = await this.#authorsHeader;
-      await figure.running;
+      await figure.started;
       reveal(this, figure);
       // The question is about the cluster as its reader met it. Of the reader's changes, only the settings stay.
       const before = this.#run;
@@ -403,7 +403,7 @@ export class QuorumQuestion extends HTMLElement {
       console.warn(`QuorumScope: hint ${place + 1} waits ${HINT_AFTER} seconds, because \`${misread}\` is not a delay. Write a duration in s, ms or us: \`after 120s\`.`);
     }
     this.#reopen();
-    await this.figure.running;
+    await this.figure.started;
     if (!result.isConnected || !until) return;
     const solved = new AbortController();
     this.#attempt.signal.addEventListener("abort", () => solved.abort());
