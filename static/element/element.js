@@ -65,7 +65,7 @@ export class QuorumScope extends HTMLElement {
   #address = division("address");
   #status = new Status();
   #director = new Director(this, (step) => this.#handle?.goToStep(step));
-  #runs = new Runs(this, this.#scope, (size, call) => this.#apply(size, call));
+  #runs = new Runs(this, this.#scope, (size, call) => this.#followAddress(size, call));
   #rescue = new Rescue(this, () => this.#content?.text ?? "", () => this.#handle?.checkpoint());
   // Words at the head of a Markdown block that no option of a figure has.
   misread = [];
@@ -76,8 +76,7 @@ export class QuorumScope extends HTMLElement {
   #ready;
   // Whether the page has a listener for `quorum-ready` on this element.
   #isAwaited = false;
-  #isStartAwaited = false;
-  // The resolvers of the promises that `running` has handed out.
+  // The resolvers of the promises that `started` has handed out.
   #starters = [];
   // The reader's last click on the still picture, as a function that repeats it.
   #click;
@@ -85,6 +84,9 @@ export class QuorumScope extends HTMLElement {
   // resolves even if it fails.
   #deferred = [];
   #upgrading;
+  // The laboratory's latest wait for the full module, as a token, and the call that opens an addressed run afterwards.
+  #download;
+  #openAddressed;
   // Whether one of these calls replaces the run.
   #isStale = false;
   // Whether the reader can let it play.
@@ -113,7 +115,7 @@ export class QuorumScope extends HTMLElement {
     aliasEvents(this);
     servePresent(this, this.#scope, () => this.#handle);
     this.#scope.addEventListener("scenario", (event) => this.#isPage && showScenario(event.detail[0], event.detail[1]));
-    this.#scope.addEventListener("download", () => this.#downloadForReader());
+    this.#scope.addEventListener("download", (event) => this.#downloadForReader(event.detail));
     // Some browsers forget where the page was scrolled to.
     this.addEventListener("fullscreenchange", () => document.fullscreenElement || this.scrollIntoView({ block: "nearest" }));
   }
@@ -198,14 +200,8 @@ export class QuorumScope extends HTMLElement {
     return this.#ready;
   }
 
-  // Like `ready`, but a plain Raft figure keeps the small module, and failed downloads are waited through.
+  // Like `ready`, but fetches nothing that the run does not need, and waits through failed downloads.
   get started() {
-    this.#isStartAwaited = true;
-    return this.running.then(() => this.#has(MEDIUM) && load(FULL).catch(() => {})).then(() => this);
-  }
-
-  // For our own scripts, which load no other system: like `started`, but fetches nothing that the run does not need.
-  get running() {
     if (this.dataset.ready !== undefined) return Promise.resolve(this);
     return new Promise((done) => this.#starters.push(done));
   }
@@ -426,9 +422,8 @@ export class QuorumScope extends HTMLElement {
     const script = await (settings.has("scenario") ? scenarioText(settings.get("scenario")) : this.#text(settings.get("src"), replaced));
     const size = Math.max(sizeForSettings(settings), sizeForScript(script.text), await sizeForFragment(fragment), this.#runs.sizeForStart());
     const checkpoint = this.#rescue.claim();
-    const isAwaited = this.#isAwaited || (this.#isStartAwaited && size > SMALL);
     // A live laboratory is tied to its module by the connection to its server.
-    const needsFull = isAwaited || checkpoint || this.hasAttribute("data-live");
+    const needsFull = this.#isAwaited || checkpoint || this.hasAttribute("data-live");
     const module = await load(needsFull ? FULL : size, this.#isPage);
     let isResumed = false;
     if (this.#mounting === mounting) {
@@ -548,10 +543,22 @@ export class QuorumScope extends HTMLElement {
     return this.#upgrading;
   }
 
+  // Opens the run of a link or of the tab's history. A laboratory lets its reader cancel the download that this may need.
+  #followAddress(size, call) {
+    if (this.#settings().settings.get("show") !== "laboratory" || !this.#handle || !this.#has(MEDIUM)) return this.#replace(size, call);
+    this.#openAddressed = call;
+    const waits = !loaded(size);
+    if (waits || this.#handle.awaitsDownload()) this.#handle.awaitDownload(waits);
+    if (!waits) this.#apply(size, call);
+  }
+
   // The reader has asked for another system. The laboratory shows the wait, and carries out the request after the move.
-  async #downloadForReader() {
+  async #downloadForReader(isForAddress) {
     const handle = this.#handle;
-    const isAwaited = () => this.#handle === handle && handle.awaitsDownload();
+    const download = (this.#download = {});
+    const isAwaited = () => this.#download === download && this.#handle === handle && handle.awaitsDownload();
+    // The arrow keys go through a list of systems, so that list must get the focus back.
+    const list = this.shadowRoot.activeElement?.matches("select") && (this.shadowRoot.activeElement.name ? "select[name=protocol]" : "[data-picker=system]");
     try {
       await load(FULL);
     } catch (error) {
@@ -559,11 +566,13 @@ export class QuorumScope extends HTMLElement {
       if (isAwaited()) handle.failDownload(error?.isOutdated ? reason(error)[0] : "Check your connection, and then try again.");
       return;
     }
-    if (isAwaited()) this.#moveTo(loaded(FULL));
+    if (!isAwaited()) return;
+    this.#moveTo(loaded(FULL), list);
+    if (isForAddress) this.#openAddressed();
   }
 
-  // Moves the run into a larger module, and makes the calls that waited for it.
-  #moveTo(module) {
+  // Moves the run into a larger module, and makes the calls that waited for it. `focused` is the selector of a control.
+  #moveTo(module, focused) {
     if (this.#has(module.size)) return;
     // A lecture belongs to the old module's screen.
     if (this.#scope.hasAttribute("data-presenting")) this.#handle.present(false);
@@ -576,6 +585,7 @@ export class QuorumScope extends HTMLElement {
     this.#root = root;
     this.#draw(module, this.#content.text, "", this.#settings().settings.get("show") ?? "", "", []).then(() => {
       this.#see(...this.#sight);
+      if (focused) this.#root.querySelector(focused)?.focus();
       if (hasFocus && !this.shadowRoot.activeElement) this.#root.querySelector(".qs")?.focus({ preventScroll: true });
     });
     this.#handle.restore(saved);
@@ -664,7 +674,7 @@ export class QuorumScope extends HTMLElement {
     // Its bar is never below the window's edge. A frame may be as high as what is in it, so that its height
     // tells nothing.
     this.#scope.style.setProperty("--most", parent === window && !this.#isPage ? `var(--quorum-most, max(${LOWEST}px, 100svh - 2.5em))` : "");
-    if (wrong) this.running.then(() => this.#handle?.notify(`The height ${height} cannot be used.`, `A figure is at least ${LOWEST} pixels high: height="300".`));
+    if (wrong) this.started.then(() => this.#handle?.notify(`The height ${height} cannot be used.`, `A figure is at least ${LOWEST} pixels high: height="300".`));
     this.#scope.dataset.show = this.getAttribute("show") ?? "";
     // The address can choose the parts, too.
     this.#scope.dataset.parts = this.#settings().settings.get("show") ?? "";
@@ -698,7 +708,7 @@ export class QuorumScope extends HTMLElement {
     const fragment = location.hash;
     const size = this.#has(FULL) ? FULL : await sizeForFragment(fragment);
     if (fragment !== location.hash) return;
-    this.#replace(size, () => {
+    this.#followAddress(size, () => {
       try {
         this.#handle?.loadFragment(fragment);
       } catch {

@@ -1,12 +1,12 @@
-// Finds out whether the page waits for the event `quorum-ready`. Such a page may load a script of any protocol in its
-// listener and read the result at once, so the event must wait for the full module.
+// Finds out what the page's own scripts may expect. They may load a script of any protocol and read the result at once,
+// which only the full module allows.
 
 import { here } from "./files.js";
 
 // The event as scripts and frameworks spell it: `quorum-ready`, `onQuorumReady`, `quorum-${name}`, or the short name.
 const EVENT = /quorum-?ready|quorum-(\$\{|["'`]\s*\+)|addEventListener\(\s*["'`]ready["'`]/i;
 // The scripts of our own pages, which never listen for the event.
-const OWN_SCRIPTS = ["quorum-scope", "quorum-scope.loader", "disk", "examination", "examination.storage", "forward", "frame", "live", "numbers", "present", "progress"];
+const OWN_SCRIPTS = ["quorum-scope", "quorum-scope.loader", "disk", "examination", "examination.storage", "forward", "frame", "live", "numbers", "present", "progress", "quorum-workshop/workshop", "route", "search"];
 // The glue of the WebAssembly modules, which is among the page's scripts once a figure runs.
 const GLUE = /\/quorumscope-[^/]*$/;
 // How long a figure waits for the text of a script, in milliseconds.
@@ -16,9 +16,17 @@ const TIMEOUT = 2000;
 const scanned = new Map();
 
 /** @param {string} address */
-function isHostScript(address) {
-  const isOwn = address === import.meta.url || GLUE.test(address) || OWN_SCRIPTS.some((name) => address.split("?")[0] === here(`${name}.js`));
-  return !isOwn && address.startsWith(`${location.origin}/`);
+const isOwnScript = (address) => address === import.meta.url || GLUE.test(address) || OWN_SCRIPTS.some((name) => address.split("?")[0] === here(`${name}.js`));
+
+/** @param {string} address */
+const isHostScript = (address) => !isOwnScript(address) && address.startsWith(`${location.origin}/`);
+
+const pageScripts = () => [...document.scripts].filter((script) => script.type !== "text/plain");
+
+/** Whether any code but ours can reach the element: a script of the page, a handler in its markup, or the page around its frame. */
+export function pageHasScripts() {
+  const hasHandler = () => [...document.querySelectorAll("*")].some((node) => node.getAttributeNames().some((name) => name.startsWith("on")));
+  return frameElement !== null || pageScripts().some((script) => !isOwnScript(script.src)) || hasHandler();
 }
 
 /** @param {string} address */
@@ -37,7 +45,7 @@ async function namesEvent(address) {
  * was added before the element was defined, so the text of the scripts is the only evidence.
  */
 export async function pageAwaitsReady() {
-  const scripts = [...document.scripts].filter((script) => script.type !== "text/plain");
+  const scripts = pageScripts();
   const inline = [document.body?.getAttribute("onload") ?? "", ...scripts.map((script) => script.text)];
   if (inline.some((text) => EVENT.test(text))) return true;
   // Imported modules have no tag of their own.

@@ -2,7 +2,7 @@
 // share them.
 
 import { IS_DIVIDED, instantiate } from "./files.js";
-import { pageAwaitsReady } from "./listeners.js";
+import { pageAwaitsReady, pageHasScripts } from "./listeners.js";
 import { normalize } from "./typography.js";
 
 /** @typedef {number} Size One of the three constants below. */
@@ -113,9 +113,10 @@ const grace = () =>
  * @returns {Promise<Module>}
  */
 export async function load(size, isAlone = false) {
-  if (!IS_DIVIDED || size === FULL || loaded(FULL)) return download(FULL);
   const searches = document.querySelector('[data-quorum="find disaster"]') !== null;
   const needed = Math.max(size, searches ? MEDIUM : SMALL);
+  // Only a plain Raft figure makes the page's scripts wait for another module, as the manual tells them.
+  if (!IS_DIVIDED || needed === FULL || loaded(FULL) || (needed === MEDIUM && pageHasScripts())) return download(FULL);
   wanted = Math.max(wanted, needed);
   if (!isAlone && !downloads.some(Boolean)) await grace();
   if (await pageAwaitsReady()) return download(FULL);

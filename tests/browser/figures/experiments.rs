@@ -19,6 +19,7 @@ fn type_sweep(page: &Page, words: &str) {
 fn a_sweep_is_stopped_keeps_its_runs_and_opens_one_of_them() {
     let page = Page::at("laboratory.html?paused");
     page.pick("more-menu", "Sweep a setting");
+    page.see(".room-sweep");
     type_sweep(&page, "throughput by servers 3 5 seeds 1001");
     assert!(
         page.text(".room-sweep .failed")

@@ -1,5 +1,7 @@
 //! Which module a page downloads, and what its reader sees meanwhile. These tests need a release build.
 
+use std::collections::BTreeSet;
+
 use http::header::{ACCESS_CONTROL_ALLOW_ORIGIN, CONTENT_ENCODING, CONTENT_TYPE};
 use http::{HeaderName, HeaderValue, Response, StatusCode};
 use quorumscope_core::history::Player;
@@ -113,37 +115,40 @@ fn a_page_downloads_one_module_the_smallest_that_will_do() {
 fn no_chapter_downloads_two_modules() {
     let site = site("");
     let browser = Browser::start(&site);
-    let mut chapters = 0;
+    let mut seen = BTreeSet::new();
     for file in std::fs::read_dir(Site::built()).unwrap() {
         let file = file.unwrap();
         let html = std::fs::read_to_string(file.path()).unwrap_or_default();
         let name = file.file_name().into_string().unwrap();
-        if html.starts_with("<!doctype") && html.matches("<quorum-scope").count() > 1 {
+        if html.contains("src=\"present.js") && html.contains("class=\"quorumscope") {
             browser.open(&name);
             browser.wait_until(ALL_RUN);
-            assert_eq!(modules(&browser).as_array().unwrap().len(), 1, "{name}");
-            chapters += 1;
+            let modules = modules(&browser);
+            assert_eq!(modules.as_array().unwrap().len(), 1, "{name}");
+            seen.insert(modules[0].as_str().unwrap().to_owned());
         }
     }
-    assert!(chapters > 30, "{chapters}");
+    assert_eq!(Vec::from_iter(seen), [PLAIN, MEDIUM, FULL]);
 }
 
 #[test]
 fn the_plain_module_runs_every_raft_scenario_to_the_native_digest() {
     let needs_more = ["\nprotocol ", "\noff ", "\nset file-server", "\nset load"];
     let is_plain = |script: &str| !needs_more.iter().any(|line| script.contains(line));
-    compare_scenarios(FIGURE, PLAIN, is_plain);
+    compare_scenarios("page.html", PLAIN, is_plain);
 }
 
 #[test]
 fn the_medium_module_runs_every_scenario_of_zookeeper_to_the_native_digest() {
     let is_zookeeper = |script: &str| !script.replace("\nprotocol zab", "").contains("\nprotocol ");
-    compare_scenarios(&FIGURE.replace("ring", "story"), MEDIUM, is_zookeeper);
+    compare_scenarios("embed.html?show=story", MEDIUM, is_zookeeper);
 }
 
-fn compare_scenarios(figure: &str, module: &str, fits: impl Fn(&str) -> bool) {
-    let site = site(figure);
-    let browser = running(&site);
+fn compare_scenarios(page: &str, module: &str, fits: impl Fn(&str) -> bool) {
+    let site = site(FIGURE);
+    let browser = Browser::start(&site);
+    browser.open(page);
+    browser.wait_until(ALL_RUN);
     let mut compared = 0;
     for file in std::fs::read_dir(Site::built().join("scenarios")).unwrap() {
         let text = std::fs::read_to_string(file.unwrap().path()).unwrap();
@@ -157,7 +162,7 @@ fn compare_scenarios(figure: &str, module: &str, fits: impl Fn(&str) -> bool) {
             continue;
         }
         let recording = browser.execute(
-            "figure.load(arguments[0]); await figure.advance(2000); return figure.script",
+            "const figure = $('quorum-scope'); figure.load(arguments[0]); await figure.advance(2000); return figure.script",
             &[json!(script)],
         );
         let mut native = Player::open(&script).unwrap();
@@ -309,7 +314,7 @@ fn a_page_that_forbids_webassembly_does_not_download_the_module_again() {
 fn a_run_goes_on_while_the_full_module_fails_and_moves_when_the_connection_is_back() {
     let site = site(FIGURE);
     let browser = running(&site);
-    site.refuse(Some("_bg.wasm"));
+    site.refuse(Some("quorumscope-web_bg.wasm"));
     browser.eval("figure.show = 'time'");
     browser.see(".failed button");
     browser.eval("figure.run('crash S1'), await figure.advance(100)");
@@ -375,12 +380,12 @@ fn a_raft_figure_can_change_its_protocol_later() {
 }
 
 #[test]
-fn a_search_for_a_disaster_fetches_the_medium_module() {
+fn a_search_for_a_disaster_fetches_the_full_module() {
     let site = site(&FIGURE.replace("></", ">off majority_quorum</"));
     let browser = running(&site);
     browser.eval("await figure.act('find disaster')");
     browser.see(".disaster");
-    assert_eq!(modules(&browser), json!([PLAIN, MEDIUM]));
+    assert_eq!(modules(&browser), json!([PLAIN, FULL]));
 }
 
 #[test]
@@ -394,13 +399,22 @@ fn a_script_that_awaits_ready_downloads_only_the_full_module() {
 }
 
 #[test]
-fn a_script_that_awaits_the_start_of_a_zab_figure_can_load_any_protocol_at_once() {
-    let figure = FIGURE.replace("id=", "protocol=zab id=");
-    let script = "await figure.started; figure.protocol = null; figure.load('protocol etcd'); window.protocol = figure.view().protocol";
-    let site = site(&format!("{figure}<script type=module>{script}</script>"));
-    let browser = open(&site);
-    browser.wait_until("window.protocol === 'etcd'");
-    assert_eq!(modules(&browser), json!([FULL]));
+fn the_pages_own_code_can_load_any_protocol_into_a_zab_figure_at_once() {
+    let figure = FIGURE.replace("></", ">protocol zab</");
+    let code = "figure.load('protocol etcd'); window.protocol = figure.view().protocol";
+    for button in [
+        format!("<button onclick=\"{code}\">etcd</button>"),
+        format!(
+            "<button>etcd</button><script>document.querySelector('button').onclick = () => {{ {code} }}</script>"
+        ),
+    ] {
+        let head = "<!doctype html><link rel=icon href=data:,><script type=module src=quorum-scope.js></script>";
+        let site = Site::dist_below("", &[("/page.html", &format!("{head}{figure}{button}"))]);
+        let browser = running(&site);
+        browser.click("body > button");
+        browser.wait_until("window.protocol === 'etcd'");
+        assert_eq!(modules(&browser), json!([FULL]));
+    }
 }
 
 /// What a page written for ac2cf1b does once the servers run.

@@ -43,7 +43,7 @@ fn another_system_is_fetched_once_and_the_run_that_it_replaces_stays_whole() {
     assert_eq!(modules(&page), json!([MEDIUM]));
     choose(&page, ".systems select", "etcd");
     wait_for_protocol(&page, "etcd");
-    page.wait_until("$('quorum-scope').shadowRoot.activeElement");
+    page.see(".systems select:focus");
     choose(&page, ".systems select", "chord");
     wait_for_protocol(&page, "chord");
     assert_eq!(modules(&page), json!([MEDIUM, FULL]));
@@ -71,13 +71,19 @@ fn a_failed_download_says_so_keeps_the_run_and_can_be_repeated() {
     let before = document(&page);
     page.refuse(Some("quorumscope-web_bg.wasm"));
     choose(&page, ".systems select", "etcd");
-    page.reads(".notice", "The page cannot load etcd.");
+    page.reads(".opening h2", "Cannot load etcd");
+    page.press("Escape");
     wait_for_protocol(&page, "raft");
+    page.see(".systems select:focus");
     assert_eq!(document(&page), before);
+    page.push("Settings");
+    choose(&page, ".settings [name=protocol]", "etcd");
+    page.reads(".opening h2", "Cannot load etcd");
+    assert_eq!(page.eval("$('.settings [name=protocol]').value"), "raft");
     assert!(page.errors().concat().contains("404"));
     page.refuse(None);
-    choose(&page, ".systems select", "etcd");
-    wait_for_protocol(&page, "etcd");
+    page.push("Try again");
+    page.wait_until("$('.settings [name=protocol]')?.value === 'etcd' && !$('.opening')");
 }
 
 #[test]
@@ -139,6 +145,22 @@ fn back_and_a_link_in_the_address_reach_another_system() {
     page.eval("history.back()");
     wait_for_protocol(&page, "etcd");
     assert_eq!(document(&page), before);
+}
+
+#[test]
+fn a_link_that_has_failed_to_load_does_not_override_a_later_choice() {
+    let page = Page::still();
+    page.refuse(Some("quorumscope-web_bg.wasm"));
+    page.eval(&format!(
+        "location.hash = 'run={}'",
+        encode("protocol etcd")
+    ));
+    page.reads(".opening h2", "Cannot load this run");
+    page.push("Cancel");
+    assert!(page.errors().concat().contains("404"));
+    page.refuse(None);
+    choose(&page, ".systems select", "chord");
+    wait_for_protocol(&page, "chord");
 }
 
 #[test]

@@ -168,6 +168,7 @@ fn eventful(page: &Page, leader: &str) {
 fn a_sweep_is_shared_with_its_script_and_its_words() {
     let page = Page::at("laboratory.html?paused");
     page.pick("more-menu", "Sweep a setting");
+    page.see(".room-sweep");
     let shown = "[$('.room-sweep input').value, $('.room-sweep textarea').value]";
     page.execute(
         "Object.assign($('.room-sweep textarea'), { value: 'until leader' }).dispatchEvent(new InputEvent('input', { bubbles: true }))",

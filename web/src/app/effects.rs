@@ -58,7 +58,7 @@ impl Shell {
             _ if !FULL => {}
             Effect::Copy(script) => copy(script, self.root.clone(), on()),
             Effect::Fetch(scenario) => scenario.fetch(&self.host, on()),
-            Effect::Download => ask("download", &JsValue::NULL),
+            Effect::Download { is_for_address } => ask("download", &is_for_address.into()),
             Effect::Address { file, protocol } => {
                 ask("scenario", &Array::of2(&file.into(), &protocol.into()));
             }

@@ -78,6 +78,13 @@ impl Handle {
         self.shell.tell(Msg::Do(action));
     }
 
+    /// Begins or ends the wait of an addressed run for the full module.
+    #[doc(hidden)]
+    #[wasm_bindgen(js_name = awaitDownload)]
+    pub fn await_download(&self, waits: bool) {
+        self.shell.tell(Msg::Do(Action::AwaitDownload(waits)));
+    }
+
     /// Whether the reader still waits for the full module.
     #[doc(hidden)]
     #[wasm_bindgen(js_name = awaitsDownload)]
@@ -86,11 +93,11 @@ impl Handle {
         waits.unwrap_or(false)
     }
 
-    /// Tells the reader why the full module does not load.
+    /// Tells the reader that the full module does not load, and what to do.
     #[doc(hidden)]
     #[wasm_bindgen(js_name = failDownload)]
-    pub fn fail_download(&self, why: String) {
-        self.shell.tell(Msg::Do(Action::DownloadFailed(why)));
+    pub fn fail_download(&self, advice: String) {
+        self.shell.tell(Msg::Do(Action::DownloadFailed(advice)));
     }
 
     /// Says why a file has no text.

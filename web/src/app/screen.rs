@@ -83,10 +83,10 @@ impl Screen {
                     <ContextProvider<Option<Controls>> context={controls}>
                         { words::under(protocol, layout::page(self, model)) }
                         if let Some(percent) = model.opening() {
-                            { opening::replay(percent, &self.on_request.reform(|()| Request::StopOpening)) }
+                            { opening::replay(percent, &self.on) }
                         }
                         if let Some(download) = &self.download {
-                            { opening::download(download.subject, &self.on.reform(|()| Action::CancelDownload)) }
+                            { opening::download(download, &self.on) }
                         }
                     </ContextProvider<Option<Controls>>>
                 }

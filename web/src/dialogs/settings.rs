@@ -1,6 +1,7 @@
 //! The dialog that begins a cluster with other settings.
 
 use quorumscope_core::script::Protocol;
+use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
 use super::modal::Modal;
@@ -69,14 +70,20 @@ fn protocol(draft: &Draft, on: &Callback<Action>) -> Html {
     let onchange = {
         let (on, draft) = (on.clone(), draft.clone());
         move |event: Event| {
-            if let Some(protocol) = Protocol::of_name(&typed(&event)) {
+            let picked = Protocol::of_name(&typed(&event));
+            // The reader may cancel the download of the picked system, so only a new draft moves the list.
+            event
+                .target_unchecked_into::<HtmlSelectElement>()
+                .set_value(draft.protocol.name());
+            if let Some(protocol) = picked {
                 on.emit(Action::Settings(Some(draft.under(protocol))));
             }
         }
     };
     let other = (draft.protocol != Protocol::default()).then_some("other");
     let option = |(name, protocol): (&'static str, Protocol)| {
-        html! { <option value={name} selected={protocol == draft.protocol}>{ protocol.title() }</option> }
+        let is_selected = protocol == draft.protocol;
+        html! { <option key={format!("{name} {is_selected}")} value={name} selected={is_selected}>{ protocol.title() }</option> }
     };
     html! {
         <label class={classes!("setting", other)}>

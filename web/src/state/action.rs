@@ -176,10 +176,10 @@ pub enum Action {
     /// Fold a guide in the story's column away, or unfold it.
     #[doc(hidden)]
     Fold(GuideKind),
-    /// Stop waiting for the full module.
+    /// Whether the run of the page's address or history waits for the full module.
     #[doc(hidden)]
-    CancelDownload,
-    /// The full module does not load, for this reason.
+    AwaitDownload(bool),
+    /// The full module does not load. The text says what the reader can do.
     #[doc(hidden)]
     DownloadFailed(String),
 }
@@ -204,7 +204,6 @@ pub enum Request {
     /// Open or remove the recent run with this id.
     Open(String),
     Remove(String),
-    StopOpening,
     ChooseFile,
     OpenFile {
         name: String,

@@ -51,7 +51,7 @@ pub struct Disaster {
     /// Set for a variant, and for every search of **What if…**. Such a search has a limit.
     pub(crate) prediction: Option<Prediction>,
     /// Whether the run that is found is told in steps. A figure lists its commands instead, unless it has a variant.
-    tells_steps: bool,
+    pub(super) tells_steps: bool,
     pub(crate) account: Option<Account>,
 }
 

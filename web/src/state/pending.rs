@@ -32,6 +32,8 @@ pub(crate) enum Pending {
     },
     /// A sweep may vary the protocol, so its pane needs all systems.
     Sweep,
+    /// The run of a link in the address, or of an entry of the tab's history. The element's script opens it.
+    Address,
 }
 
 impl Pending {
@@ -75,6 +77,7 @@ impl Pending {
             Self::Recent(id) => Action::Runs(Request::Open(id)),
             Self::File { name, text } => Action::Runs(Request::OpenFile { name, text }),
             Self::Sweep => Action::Pane(Some(Pane::Sweep)),
+            Self::Address => Action::AwaitDownload(true),
         })
     }
 }

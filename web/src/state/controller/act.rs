@@ -110,8 +110,8 @@ impl<P: Pictures> Controller<P> {
             Action::WhatIf(wish) if FULL => self.what_if(model, wish),
             Action::Beside(beside) => self.put_beside(model, beside),
             Action::CompareWith(branch) if FULL => self.compare_with(model, branch),
-            Action::CancelDownload => self.download = None,
-            Action::DownloadFailed(why) if FULL => self.handle_failed_download(model, &why),
+            Action::AwaitDownload(_) => self.download = None,
+            Action::DownloadFailed(advice) if FULL => self.fail_download(advice),
 
             // A closer look at one thing.
             Action::Inspect(target) => self.inspect(model, target),
@@ -452,6 +452,9 @@ impl<P: Pictures> Controller<P> {
     }
 
     fn close(&mut self, model: &mut Model) {
+        if FULL && (self.download.take().is_some() || model.opening().is_some()) {
+            return model.stop_opening();
+        }
         let is_uppermost = self.desk.menu.is_none()
             && self.desk.dialog.is_none()
             && self.desk.tab != Tab::Inspect

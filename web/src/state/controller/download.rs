@@ -11,6 +11,8 @@ pub(crate) struct Download {
     /// What is being loaded, in the reader's words.
     pub(crate) subject: &'static str,
     pub(crate) pending: Pending,
+    /// What the reader can do, if the download has failed.
+    pub(crate) failure: Option<String>,
 }
 
 impl<P: Pictures> Controller<P> {
@@ -18,6 +20,10 @@ impl<P: Pictures> Controller<P> {
     pub(super) fn defer(&mut self, model: &Model, host: &impl Host, action: &Action) -> bool {
         if host.has_all_systems() {
             return false;
+        }
+        if *action == Action::AwaitDownload(true) {
+            self.begin_download("this run", Pending::Address);
+            return true;
         }
         let Some((pending, protocol)) = Pending::of(action, model) else {
             return false;
@@ -29,28 +35,26 @@ impl<P: Pictures> Controller<P> {
     /// A click, a scenario, a stored run and a file can each choose the pane of sweeps, so the desk is asked.
     pub(super) fn defer_sweep(&mut self, host: &impl Host) {
         if !host.has_all_systems() && self.desk.pane == Some(Pane::Sweep) {
-            self.desk.pane = None;
+            // The picture that was drawn last stays, in case the download does not come.
+            self.desk.pane = self.desk.shown_pane;
+            self.desk.shows_clients = self.desk.in_clients_view;
             self.begin_download("the sweep", Pending::Sweep);
         }
     }
 
     fn begin_download(&mut self, subject: &'static str, pending: Pending) {
-        self.download = Some(Download { subject, pending });
-        self.effects.push(Effect::Download);
+        let is_for_address = pending == Pending::Address;
+        self.download = Some(Download {
+            subject,
+            pending,
+            failure: None,
+        });
+        self.effects.push(Effect::Download { is_for_address });
     }
 
-    pub(super) fn handle_failed_download(&mut self, model: &mut Model, why: &str) {
-        if let Some(Download { subject, .. }) = self.download.take() {
-            // The gallery or the settings would cover the notice.
-            self.close_dialog(model);
-            let title = format!("The page cannot load {subject}. The run goes on as it was.");
-            model.warn(&title, why);
-        }
-    }
-
-    fn close_dialog(&mut self, model: &mut Model) {
-        if self.desk.dialog.take().is_some() {
-            model.look_away();
+    pub(super) fn fail_download(&mut self, advice: String) {
+        if let Some(download) = &mut self.download {
+            download.failure = Some(advice);
         }
     }
 }

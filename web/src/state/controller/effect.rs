@@ -24,7 +24,9 @@ pub(crate) enum Effect {
     /// Fetch a scenario's script, and send `Action::Load`.
     Fetch(&'static Scenario),
     /// Fetch the full module, and move there, or send `Action::DownloadFailed`.
-    Download,
+    Download {
+        is_for_address: bool,
+    },
     /// Enter or leave the full screen.
     FullScreen,
     /// Stop filling the window, and give the focus back to the host page.

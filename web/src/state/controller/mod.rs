@@ -25,6 +25,7 @@ use std::rc::Rc;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{About, Parameter, Scope, Sentence, View};
 
+pub(crate) use self::download::Download;
 pub(crate) use self::effect::{Detail, Effect};
 pub(crate) use self::present::MAX_SLIDES;
 pub(crate) use self::runs::RunMenu;
@@ -145,7 +146,7 @@ pub(crate) struct Controller<P> {
     pub(crate) sharing: Option<Sharing>,
     pub(crate) presenting: present::Presenting,
     pub(crate) typed_logs: TypedLogs,
-    pub(crate) download: Option<download::Download>,
+    pub(crate) download: Option<Download>,
     /// Figures and the live laboratory keep no runs.
     pub(crate) run_menu: Option<RunMenu>,
     /// The laboratory's first frame has only the stage. A browser compiles each function at its first call, so the panels, the

@@ -88,6 +88,10 @@ impl<P: Pictures> Controller<P> {
         {
             return false;
         }
+        // Only Raft and Zab can be compared.
+        if FULL && model.is_compared() && !model.player().header().protocol.has(Ability::Znodes) {
+            model.compare(false);
+        }
         model.begin_at("");
         self.clear_desk(model, scenario);
         model.begin();

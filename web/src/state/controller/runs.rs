@@ -75,7 +75,6 @@ impl<P: Pictures> Controller<P> {
                 let others = menu.recent.iter().filter(|entry| entry.id != id);
                 menu.recent = others.cloned().collect();
             }
-            Request::StopOpening => model.stop_opening(),
             Request::ChooseFile => self.effects.push(Effect::ChooseFile),
             Request::OpenFile { name, text } => model.open_file(&name, &text),
             Request::SaveFile => self.effects.push(Effect::SaveFile {

@@ -119,3 +119,13 @@ fn the_scrubber_has_the_marks_of_both() {
     page.click("header [data-protocol=zab]");
     page.see(".tape > .band");
 }
+
+#[test]
+fn a_scenario_of_another_system_ends_the_comparison_without_a_notice() {
+    let mut page = Page::at("?paused&compare");
+    let mut scenarios = crate::state::scenarios::SCENARIOS.iter();
+    let chubby = scenarios.find(|scenario| scenario.protocol == Some("chubby"));
+    page.act(crate::state::action::Action::Scenario(chubby.unwrap()));
+    assert!(!page.model.is_compared());
+    page.lacks(".notice");
+}

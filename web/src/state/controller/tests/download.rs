@@ -7,10 +7,12 @@ use crate::browser::fake::WINDOW;
 use crate::menus::examples::EXAMPLES;
 use crate::state::action::{Action, Request};
 use crate::state::controller::Effect;
+use crate::state::disaster::Wish;
 use crate::state::draft::Draft;
 use crate::state::given::StartingState;
 use crate::state::pane::Pane;
 use crate::state::scenarios::SCENARIOS;
+use crate::state::what_if::{Change, Prediction, WhatIf};
 
 fn etcd() -> Protocol {
     Protocol::of_name("etcd").unwrap()
@@ -38,7 +40,7 @@ fn waits(page: &mut Page, action: Action) -> bool {
     let before = page.model.player().archive();
     page.effects.clear();
     page.act(action);
-    let waits = page.effects.contains(&Effect::Download);
+    let waits = (page.effects.iter()).any(|effect| matches!(effect, Effect::Download { .. }));
     assert_eq!(page.has("dialog [aria-label=Downloaded]"), waits);
     assert!(!waits || page.model.player().archive() == before);
     waits
@@ -133,14 +135,25 @@ fn a_failed_or_cancelled_download_keeps_the_run() {
     page.act(Action::Scenarios);
     assert!(waits(&mut page, Action::Protocol(etcd())));
     page.act(Action::DownloadFailed("Check your connection.".into()));
-    page.lacks("dialog");
-    let notice = "The page cannot load etcd. The run goes on as it was.";
-    page.reads(".notice", notice);
+    page.reads(".opening h2", "Cannot load etcd");
+    let advice = "Your run is as it was. Check your connection.";
+    page.reads(".opening [role=alert]", advice);
     assert!(waits(&mut page, Action::Protocol(etcd())));
-    page.act(Action::CancelDownload);
-    page.lacks("dialog");
+    page.act(Action::Close);
+    page.lacks(".opening");
+    page.see("dialog.gallery");
     page.move_to_full_module();
     assert_eq!(page.model.player().archive(), before);
+}
+
+#[test]
+fn a_cancelled_sweep_leaves_the_picture_as_it_was() {
+    let mut page = Page::still().without_other_systems();
+    page.push("Messages");
+    assert!(waits(&mut page, Action::Pane(Some(Pane::Sweep))));
+    page.press("Escape");
+    page.lacks("dialog");
+    page.see(".qs[data-pane=messages]");
 }
 
 #[test]
@@ -157,6 +170,26 @@ fn runs_that_are_only_in_memory_move_too() {
     page.move_to_full_module();
     assert_eq!(page.model.recent_runs(), before);
     assert!(page.screen.run_menu.as_ref().unwrap().is_current_refused);
+}
+
+#[test]
+fn a_disaster_keeps_its_guide_and_the_run_that_it_has_replaced() {
+    let change = Change::off("majority_quorum").unwrap();
+    let prediction = Prediction::Harmless;
+    let found = || {
+        let mut page = Page::still();
+        page.act(Action::WhatIf(WhatIf::Find(change, prediction)));
+        page.until(|page| page.model.account().is_some());
+        page
+    };
+    let (mut moved, mut stayed) = (found(), found());
+    moved.move_to_full_module();
+    assert_eq!(moved.text(".disaster"), stayed.text(".disaster"));
+    for wish in [Wish::Play { has_rule: true }, Wish::Stop] {
+        moved.act(Action::Disaster(wish));
+        stayed.act(Action::Disaster(wish));
+        assert_eq!(moved.script(), stayed.script(), "{wish:?}");
+    }
 }
 
 #[test]
