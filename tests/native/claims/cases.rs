@@ -197,6 +197,18 @@ const CASES: &[(&str, &str)] = &[
         "protocol zab; until S5 leader; wait 500ms; reconfigure S3 S4 S5; crash S4; wait 2ms; pause S5",
         "S5 is paused.",
     ),
+    (
+        "protocol etcd; until leader; client A put k 1; client A put k 2; client A compact 3; client A watch k --rev 1; wait 1s",
+        "A has lost its watch on k: the history before revision 3 is compacted.",
+    ),
+    (
+        "protocol etcd; until leader; client A txn if (version k > 0) then (put x 1); until client A idle; wait 100ms",
+        "the key k does not exist.",
+    ),
+    (
+        "until leader; client A open S2; client A exists /x watch; wait 300ms; crash S2; wait 20ms",
+        "A is not connected.",
+    ),
 ];
 
 /// A script, what the state line says at its end, and a false sentence that is near at hand.

@@ -76,16 +76,7 @@ fn every_kind_of_claim_occurs_and_is_true() {
     let survey = surveys.into_iter().fold(cases::survey(), Survey::merge);
     survey.assert_true();
     // Some of etcd's claims are too rare for the small size.
-    let may_be_unseen = sample::size(
-        &[
-            "Firing",
-            "Compacted",
-            "Unapplied",
-            "LostWatch",
-            "MissingKey",
-        ][..],
-        &[],
-    );
+    let may_be_unseen = sample::size(&["Firing", "Compacted", "Unapplied"][..], &[]);
     let mut unseen = Vec::new();
     for (family, source) in [
         (
