@@ -547,9 +547,9 @@ export class QuorumScope extends HTMLElement {
   #followAddress(size, call) {
     if (this.#settings().settings.get("show") !== "laboratory" || !this.#handle || !this.#has(MEDIUM)) return this.#replace(size, call);
     this.#openAddressed = call;
-    const waits = !loaded(size);
+    const waits = !this.#has(size);
     if (waits || this.#handle.awaitsDownload()) this.#handle.awaitDownload(waits);
-    if (!waits) this.#apply(size, call);
+    if (!waits) call();
   }
 
   // The reader has asked for another system. The laboratory shows the wait, and carries out the request after the move.
@@ -575,7 +575,7 @@ export class QuorumScope extends HTMLElement {
   #moveTo(module, focused) {
     if (this.#has(module.size)) return;
     // A lecture belongs to the old module's screen.
-    if (this.#scope.hasAttribute("data-presenting")) this.#handle.present(false);
+    if (this.#scope.hasAttribute("data-presenting")) this.#scope.dispatchEvent(new CustomEvent("present", { detail: false }));
     const saved = this.#handle.save();
     const hasFocus = this.#root.contains(this.shadowRoot.activeElement);
     this.#handle.unmount();

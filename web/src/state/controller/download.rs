@@ -17,32 +17,34 @@ pub(crate) struct Download {
 
 impl<P: Pictures> Controller<P> {
     /// Returns whether the action has to wait.
-    pub(super) fn defer(&mut self, model: &Model, host: &impl Host, action: &Action) -> bool {
+    pub(super) fn defer(&mut self, model: &mut Model, host: &impl Host, action: &Action) -> bool {
         if host.has_all_systems() {
             return false;
         }
         if *action == Action::AwaitDownload(true) {
-            self.begin_download("this run", Pending::Address);
+            self.begin_download(model, "this run", Pending::Address);
             return true;
         }
         let Some((pending, protocol)) = Pending::of(action, model) else {
             return false;
         };
-        self.begin_download(protocol.title(), pending);
+        self.begin_download(model, protocol.title(), pending);
         true
     }
 
     /// A click, a scenario, a stored run and a file can each choose the pane of sweeps, so the desk is asked.
-    pub(super) fn defer_sweep(&mut self, host: &impl Host) {
+    pub(super) fn defer_sweep(&mut self, model: &mut Model, host: &impl Host) {
         if !host.has_all_systems() && self.desk.pane == Some(Pane::Sweep) {
             // The picture that was drawn last stays, in case the download does not come.
             self.desk.pane = self.desk.shown_pane;
             self.desk.shows_clients = self.desk.in_clients_view;
-            self.begin_download("the sweep", Pending::Sweep);
+            self.begin_download(model, "the sweep", Pending::Sweep);
         }
     }
 
-    fn begin_download(&mut self, subject: &'static str, pending: Pending) {
+    fn begin_download(&mut self, model: &mut Model, subject: &'static str, pending: Pending) {
+        // A lecture cannot move to the other module, and it must give its run back before that run moves.
+        self.leave(model);
         let is_for_address = pending == Pending::Address;
         self.download = Some(Download {
             subject,

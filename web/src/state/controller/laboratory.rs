@@ -36,7 +36,7 @@ impl<P: Pictures> Controller<P> {
             Form::of(model.player().world()),
         );
         self.read_pane_attribute(model, host);
-        self.defer_sweep(host);
+        self.defer_sweep(model, host);
         let has_sweep = host.attribute("sweep").is_some();
         let desk = &mut self.desk;
         let is_new = desk.scenario != Some(sweep::SCENARIO);

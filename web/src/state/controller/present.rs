@@ -46,6 +46,14 @@ impl<P: Pictures> Controller<P> {
         match action {
             // The log itself reports how many columns fit, also into a slide.
             Action::LogWindow(_) => return Some(action),
+            // The browser's address has changed, which no blank screen and no export can hold back.
+            Action::AwaitDownload(true) => {
+                if self.presenting.is_exporting() {
+                    self.end_export(model);
+                }
+                return Some(action);
+            }
+            Action::Close if model.opening().is_some() => return Some(action),
             Action::Present(Wish::Slide(number)) if self.presenting.is_exporting() => {
                 self.turn(model, |lecture, model| {
                     lecture.show(model, number.saturating_sub(1));
@@ -158,7 +166,7 @@ impl<P: Pictures> Controller<P> {
         self.effects.push(Effect::Present(true));
     }
 
-    fn leave(&mut self, model: &mut Model) {
+    pub(super) fn leave(&mut self, model: &mut Model) {
         if let Some(lecture) = self.presenting.lecture.take() {
             self.presenting.is_blank = false;
             self.desk.menu = None;

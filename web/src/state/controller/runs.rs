@@ -169,6 +169,11 @@ impl<P: Pictures> Controller<P> {
             self.storing.stamped = None;
             return self.start_timer(Timer::Replay, 0.0);
         }
+        // The history's entry may belong to the run that waits. It is stamped anew if the reader cancels that wait.
+        if self.download.is_some() {
+            self.storing.stamped = None;
+            return self.plan_store(model);
+        }
         let lecture = self.presenting.lecture.as_ref();
         let stamp = Effect::Stamp {
             stamp: keeping.library.stamp.clone(),

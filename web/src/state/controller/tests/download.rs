@@ -75,7 +75,7 @@ fn exactly_the_entries_of_other_systems_wait() {
         let waits = page
             .screen
             .controller
-            .defer(&page.model, &page.host, &action);
+            .defer(&mut page.model, &page.host, &action);
         assert_eq!(waits, is_other, "{action:?}");
     };
     for (name, protocol) in Protocol::NAMES {
@@ -154,6 +154,22 @@ fn a_cancelled_sweep_leaves_the_picture_as_it_was() {
     page.press("Escape");
     page.lacks("dialog");
     page.see(".qs[data-pane=messages]");
+}
+
+#[test]
+fn an_addressed_run_ends_a_blanked_lecture_and_gives_the_entry_back_if_it_is_cancelled() {
+    let is_stamp = |effect: &Effect| matches!(effect, Effect::Stamp { .. });
+    let mut page = worked();
+    page.push("Present");
+    page.press(".");
+    page.effects.clear();
+    page.act(Action::AwaitDownload(true));
+    page.reads(".opening h2", "Loading this run");
+    assert!(page.effects.contains(&Effect::Present(false)));
+    assert!(!page.effects.iter().any(is_stamp));
+    page.press("Escape");
+    page.lacks("dialog");
+    assert!(page.effects.iter().any(is_stamp));
 }
 
 #[test]
