@@ -96,10 +96,10 @@ const CORRECTIONS: [Correction; 14] = [
     },
 ];
 
+#[doc(hidden)]
 impl Player {
     /// A clause that names a correction which is newer than `behaviour`, and which may have changed this branch. A
     /// question in Markdown and the choice in a hand-in have no digest, so nothing can tell whether it has.
-    #[doc(hidden)]
     pub fn correction_since(&self, behaviour: u32) -> Option<&'static str> {
         let applies = |correction: &&Correction| {
             behaviour < correction.since && (correction.may_change)(self)
