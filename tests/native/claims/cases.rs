@@ -214,6 +214,31 @@ const CASES: &[(&str, &str)] = &[
 /// A script, what the state line says at its end, and a false sentence that is near at hand.
 const TRAPS: &[(&str, &str, &str)] = &[
     (
+        "servers 3; timeout S1; wait 200ms; pause S2; request S1; until S3 log 2; pause S3; wait 5ms; disk S3 full; wait 60ms; resume S3",
+        "S1 can commit entry 2",
+        "cannot commit",
+    ),
+    (
+        "servers 3; timeout S3; until message RequestVoteReply; pause S3; wait 1s; reconfigure S1 S2; wait 200ms; disk S2 full; crash S1; crash S2; restart S1; restart S2",
+        "S3 is paused",
+        "vote. S2 cannot write",
+    ),
+    (
+        "servers 3; timeout S1; wait 200ms; client A open S2; client A create /e ephemeral; wait 500ms; cut S2 -> S1; client A get /e; wait 30ms; pause A; wait 40ms; heal all",
+        "Its session will expire.",
+        "expires within",
+    ),
+    (
+        "protocol zab; servers 3; crash S2; until message NEWLEADER; wait 9ms; cut S3 -> S1",
+        "S3",
+        "No leader can be elected",
+    ),
+    (
+        "protocol zab; servers 3; until S3 leader; crash S1; request S3; wait 200ms; restart S1; until message SNAP; hold m78",
+        "S3 leads",
+        "catches up",
+    ),
+    (
         "protocol zab; servers 3; until S3 leader; wait 100ms; cut S1 -> S3; cut S2 -> S3; request S3; until S1 log 1 and S2 log 1",
         "S1 and S2 cannot answer S3",
         "reaches no other server",

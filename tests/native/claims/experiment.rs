@@ -421,9 +421,29 @@ impl Experiment<'_> {
                 write(copy, leader);
             }
         };
+        if latest.is_some_and(|leader| self.must_elect_among_rival_files(leader)) {
+            return Ok(());
+        }
         ensure!(self.repaired(&Cause::default(), |copy| {
             copy.after(probe, |copy| copy.eventually(goes_on))
         }));
         Ok(())
+    }
+
+    /// Whether a probe uses up a Zab leader's epoch while another server's file names other voters. The election that
+    /// follows may never end, because a server ignores a vote for a non-voter (`FastLeaderElection.validVoter`).
+    fn must_elect_among_rival_files(&self, leader: ServerId) -> bool {
+        let replica = |id| self.world.server(id)?.zab();
+        let Some(own) = replica(leader) else {
+            return false;
+        };
+        let version = own.membership().active.version();
+        let voters = |id| Some(self.world.configuration_of(id)?.voters().to_vec());
+        let is_rival = |id| {
+            replica(id).is_some_and(|other| other.membership().active.version() == version)
+                && voters(id) != voters(leader)
+        };
+        let limit = u64::from(self.world.settings().zab.counter_limit);
+        u64::from(own.last_zxid().counter()) + 2 >= limit && servers(self.world).any(is_rival)
     }
 }

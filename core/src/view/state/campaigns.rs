@@ -209,6 +209,10 @@ pub(super) fn can_still_win(health: Health<'_>, candidate: ServerId) -> bool {
         && (!health.is_pre_candidate(candidate) || could_win(health, candidate))
         && health.decide(candidate, |voter| match ballot(health, candidate, voter) {
             Some(Ballot::Granted) => true,
+            // A promise that arrives after the refusal of an earlier attempt still counts.
+            Some(Ballot::Refused) if health.is_pre_candidate(candidate) => health
+                .raft_between(voter, candidate)
+                .any(|message| message.granted() == Some(true)),
             Some(Ballot::Refused) | None => false,
             Some(Ballot::Unanswered) => may_vote(health, candidate, voter),
         })

@@ -13,6 +13,14 @@ use crate::zab::SyncMode;
 /// So few entries are on their way as a matter of course.
 const USUAL: u64 = 2;
 
+/// Whether the reader holds a message on the connection of two servers, behind which all later ones wait.
+fn is_held_up(health: Health<'_>, leader: ServerId, learner: ServerId) -> bool {
+    let ways = [(leader, learner), (learner, leader)].map(|(from, to)| (from.into(), to.into()));
+    let mut messages = health.world.network().flying();
+    health.has_connections()
+        && messages.any(|message| message.held && ways.contains(&(message.from, message.to)))
+}
+
 pub(super) fn tell(health: Health<'_>, out: &mut Vec<Statement>) {
     let leader = health.leaders().last().copied();
     let Some(leader) = leader.filter(|leader| {
@@ -22,7 +30,8 @@ pub(super) fn tell(health: Health<'_>, out: &mut Vec<Statement>) {
     };
     let mut ways: SortedMap<CatchUp, Vec<ServerId>> = SortedMap::new();
     for learner in health.nodes().map(Node::id).filter(|id| *id != leader) {
-        let is_reached = health.obstacle(leader, learner).is_none();
+        let is_reached =
+            health.obstacle(leader, learner).is_none() && !is_held_up(health, leader, learner);
         if let Some(way) = way(health, leader, learner).filter(|_| is_reached) {
             ways.get_or_default(way).push(learner);
         }

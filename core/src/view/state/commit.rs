@@ -303,8 +303,11 @@ impl Position {
         };
         let answers = match health.obstacle(leader, voter) {
             None => true,
-            // What is on the disk already needs no write.
-            Some(Obstacle::DiskFull) => voter != leader && self.is_on_disk(health, leader, voter),
+            // What is on the disk already needs no write. A resumed voter has yet to read its disk's confirmations.
+            Some(Obstacle::DiskFull) => {
+                voter != leader
+                    && (self.is_on_disk(health, leader, voter) || health.has_backlog(voter))
+            }
             Some(Obstacle::Down | Obstacle::Paused | Obstacle::Observer) => false,
             // A voter that has the entry needs only the way back.
             Some(_) => {

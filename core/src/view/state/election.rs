@@ -250,7 +250,10 @@ fn is_informed(health: Health<'_>, id: ServerId) -> bool {
         .raft_disk(id)
         .map(|disk| disk.log.last_position());
     let zab = health.world.nodes()[id.position()].disk().image().zab();
+    // A paused candidate may find the votes of its own configuration waiting for it.
+    let outline = health.world.outline(id);
     health.is_awake(id)
+        || outline.is_some_and(|own| own.role == ServerRole::Candidate)
         || health.may_be_split()
         || raft.is_some_and(|last| (last.term.number(), last.index.number()) >= (term, committed))
         || zab.is_some_and(|disk| disk.last_zxid().number() >= committed)

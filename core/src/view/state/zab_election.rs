@@ -110,7 +110,12 @@ fn time_left(health: Health<'_>, id: ServerId, leader: ServerId) -> Option<(Dura
 fn may_gather_quorum(health: Health<'_>, id: ServerId) -> bool {
     health.decide(id, |voter| {
         let fault = health.fault(id, voter);
+        // A voter that has been asked needs only the way back.
+        let will_answer = health.fault(voter, voter).is_none()
+            && health.carries(voter, id)
+            && (health.is_writing(voter) || health.between(id, voter).next().is_some());
         fault.is_none()
+            || will_answer
             || fault == Some(Obstacle::DiskFull) && !health.is_writing(voter)
             || (health.zab(id))
                 .is_some_and(|replica| replica.gathered().any(|other| other == voter))

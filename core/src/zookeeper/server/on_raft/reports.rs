@@ -31,8 +31,9 @@ struct Failures {
 }
 
 impl Reports {
+    /// Whether a later report will name the session. A failed report is repeated when the leader is next heard.
     pub(in crate::zookeeper::server) fn is_due(&self, session: SessionId) -> bool {
-        self.due.contains(&session)
+        self.due.contains(&session) || self.failing.get(&session).is_some()
     }
 
     pub(in crate::zookeeper::server) const fn has_any_due(&self) -> bool {
