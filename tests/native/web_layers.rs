@@ -85,7 +85,10 @@ fn a_folder_of_the_page_imports_only_the_folders_below_it() {
             let name = path.split([':', ';', ' ']).next().unwrap();
             match layer(name) {
                 Some(imported) => Some(imported) <= layer(top),
-                None => name.starts_with("FULL") || root.join(format!("{name}.rs")).is_file(),
+                None => {
+                    let is_constant = name.starts_with("FULL") || name.starts_with("ALL_SYSTEMS");
+                    is_constant || root.join(format!("{name}.rs")).is_file()
+                }
             }
         };
         let text = fs::read_to_string(&file).unwrap();

@@ -254,7 +254,7 @@ impl Handle {
             return Err(JsError::new("the small module cannot restore a run"));
         }
         let (run, attributes, start, screen): (_, _, String, _) = serde_json::from_str(saved)?;
-        let mut model = Model::restore(&run, &start);
+        let mut model = Model::restore(&run, &start, clock);
         model.handed_screen = screen;
         self.shell.model.replace(model);
         self.shell.attributes.replace(attributes);

@@ -17,7 +17,7 @@ pub(crate) mod zoom;
 
 #[cfg(test)]
 pub(crate) use fake::{Date, Math, clock};
-#[cfg(not(test))]
+#[cfg(all(not(test), feature = "laboratory"))]
 pub(crate) use frames::clock;
 #[cfg(not(test))]
 pub(crate) use js_sys::{Date, Math};

@@ -5,7 +5,6 @@ use quorumscope_core::script;
 use serde::{Deserialize, Serialize};
 
 use super::{Met, Model};
-use crate::browser::clock;
 use crate::state::disaster::{Disaster, Stage};
 use crate::state::library::{self, record::Record};
 use crate::state::playback::Playback;
@@ -113,7 +112,7 @@ impl Model {
     }
 
     /// This model must have been opened with the source of the run that is handed over.
-    pub(super) fn take_over(&mut self, handover: Handover) {
+    pub(super) fn take_over(&mut self, handover: Handover, clock: fn() -> f64) {
         let record = handover.record;
         if let Some(kept) = handover.keeping {
             self.keep_runs(kept.library.stores, clock);

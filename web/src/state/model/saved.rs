@@ -52,7 +52,7 @@ impl Model {
     }
 
     /// Replays a saved run. `start` is the figure's attribute of that name.
-    pub(crate) fn restore(saved: &Saved, start: &str) -> Self {
+    pub(crate) fn restore(saved: &Saved, start: &str, clock: fn() -> f64) -> Self {
         let mut model = Self::open(&saved.source, &[]);
         if saved.origin > 0 {
             model.begin_at(start);
@@ -61,7 +61,7 @@ impl Model {
         }
         let whole = saved.whole.as_deref().filter(|_| crate::ALL_SYSTEMS);
         match whole.and_then(|text| serde_json::from_str::<Handover>(text).ok()) {
-            Some(handover) => model.take_over(handover),
+            Some(handover) => model.take_over(handover, clock),
             None => model.replay_branch(saved),
         }
         if let Some(speed) = saved.speed {

@@ -148,7 +148,7 @@ impl Page {
         self.host.0.remove(ONLY_ZOOKEEPER);
         self.timers.clear();
         let (_, desk) = launch("", "", "laboratory", "", &[]);
-        self.model = Model::restore(&serde_json::from_str(&run).unwrap(), "");
+        self.model = Model::restore(&serde_json::from_str(&run).unwrap(), "", clock);
         self.screen = new_screen(desk, &mut self.model, &self.host);
         let pending = self.screen.take_over(&screen);
         self.send(Input::Poked);
