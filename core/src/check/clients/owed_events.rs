@@ -8,6 +8,7 @@
 //! - The client may not read the znode (ZOOKEEPER-4799).
 //! - The client has removed the watch, or it is a real program, whose library may drop watches on reconnecting.
 //! - A read-only server has set the watch on a state that was never committed.
+//! - A real program has watched the root by its second name, the empty path. `DataTree` fires the root's watches for `/`.
 
 use std::sync::Arc;
 
@@ -122,7 +123,7 @@ impl OwedEvents {
             _ => return Ok(()),
         };
         self.forget(call.id.client, path, Some(half));
-        if let Some(connection) = call.connection {
+        if let Some(connection) = call.connection.filter(|_| !path.is_empty()) {
             let watches = Arc::make_mut(&mut self.watches);
             watches.get_or_default(path.clone()).push(Watch {
                 client: call.id.client,
