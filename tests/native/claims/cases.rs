@@ -229,6 +229,16 @@ const TRAPS: &[(&str, &str, &str)] = &[
         "expires within",
     ),
     (
+        "servers 3; set snapshot-every 2; set snapshot-keep 0; set snapshot-chunk 300; timeout S1; wait 200ms; crash S3; request S1; wait 99ms; request S1; wait 99ms; request S1; wait 99ms; request S1; wait 200ms; restart S3; disk S3 3s; wait 400ms",
+        "S1 leads",
+        "gets a snapshot",
+    ),
+    (
+        "protocol etcd; servers 3; timeout S1; wait 1s; client A lease grant 2 --id a1; client A put k 1 --lease a1; wait 200ms; request S1; request S1; request S1; request S1; request S1; request S1; request S1; request S1; request S1",
+        "S1 has appended",
+        "expires",
+    ),
+    (
         "protocol zab; servers 3; crash S2; until message NEWLEADER; wait 9ms; cut S3 -> S1",
         "S3",
         "No leader can be elected",

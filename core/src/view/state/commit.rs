@@ -1,6 +1,6 @@
 //! What the next entry still needs to be committed, from whom, and whether that can come.
 
-use super::claim::{Cause, Claim, Count, Position, Postponed, Sequel, Statement};
+use super::claim::{Bottleneck, Cause, Claim, Count, Position, Postponed, Sequel, Statement};
 use super::health::{Health, Obstacle};
 use super::{bottlenecks, campaigns, election};
 use crate::ids::{ServerId, Zxid};
@@ -262,6 +262,14 @@ impl Position {
         if bottlenecks::congestion(health, (leader, leader)).is_some() && !is_majority(&is_current)
         {
             parts.retain(|part| *part != (leader, leader));
+        }
+        // A voter that is far behind waits for round trips, too. The sentence about its catching up names the backlog.
+        let is_queued = |part: &(ServerId, ServerId)| {
+            let congestion = bottlenecks::congestion(health, *part);
+            matches!(congestion, Some(Bottleneck::LinkBacklog(..)))
+        };
+        if parts.iter().any(is_queued) && !is_majority(&is_current) {
+            return None;
         }
         let is_known = !parts.iter().any(is_overtaken);
         // No repair speeds up a confirmation that has left. Only a new round can overtake it, over both directions.

@@ -10,6 +10,9 @@ use crate::sim::World;
 use crate::sim::health::Health;
 use crate::view::leader_of;
 
+/// Behind more uncommitted entries than these, the time of an expiry is unknown.
+const MAX_WAITING_ENTRIES: u64 = 8;
+
 pub(super) fn tell(world: &World, store: &Store) -> Vec<Said> {
     if store.leases().next().is_none() {
         return Vec::new();
@@ -93,8 +96,10 @@ fn next_expiry(world: &World, leader: ServerId, store: &Store) -> Option<Said> {
         keepers(id).next(),
     );
     let urgency = keeper.map_or(Urgency::Notable, |_| Urgency::Deciding);
-    // An expiry is an entry, which a leader without a majority cannot commit.
-    Health { world }.is_backed(leader).then(|| {
+    // An expiry is an entry, which a leader without a majority cannot commit, and which waits behind all earlier ones.
+    let own = world.outline(leader)?;
+    let is_prompt = own.last - own.committed <= MAX_WAITING_ENTRIES;
+    (is_prompt && Health { world }.is_backed(leader)).then(|| {
         (
             urgency,
             vec![Claim::Expires {
