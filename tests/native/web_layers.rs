@@ -83,12 +83,10 @@ fn a_folder_of_the_page_imports_only_the_folders_below_it() {
         // Any other name is a group or a re-export of `lib.rs`, and could hide a cycle.
         let is_allowed = |path: &str| {
             let name = path.split([':', ';', ' ']).next().unwrap();
+            let is_constant = name.starts_with("FULL") || name.starts_with("ALL_SYSTEMS");
             match layer(name) {
                 Some(imported) => Some(imported) <= layer(top),
-                None => {
-                    let is_constant = name.starts_with("FULL") || name.starts_with("ALL_SYSTEMS");
-                    is_constant || root.join(format!("{name}.rs")).is_file()
-                }
+                None => is_constant || root.join(format!("{name}.rs")).is_file(),
             }
         };
         let text = fs::read_to_string(&file).unwrap();

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use quorumscope_core::view::{About, Part, Scope, Sentence, clients_first};
 
 use super::{Controller, Detail, Effect, Host, PictureInput, Pictures, Redraw};
+use crate::FULL;
 use crate::fixed::Fixed;
 use crate::input::face::Face;
 use crate::state::action::Timer;
@@ -14,7 +15,6 @@ use crate::state::headline::{self, Candidate, Source};
 use crate::state::model::{Model, Performance};
 use crate::state::snapshot;
 use crate::state::tries::Suggested;
-use crate::{ALL_SYSTEMS, FULL};
 
 impl<P: Pictures> Controller<P> {
     pub(super) fn refresh(&mut self, model: &mut Model, host: &impl Host) -> Redraw {
@@ -56,7 +56,7 @@ impl<P: Pictures> Controller<P> {
             if let Some(state) = self.pictures.state() {
                 candidates.push(Candidate::whole(Source::Picture, state.clone()));
             }
-            if ALL_SYSTEMS {
+            if crate::ALL_SYSTEMS {
                 let words = host.attribute("sweep");
                 candidates.extend(self.sweep.take(&self.desk, words.as_deref(), model));
             }
