@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 use std::fmt::Write;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use quorumscope_trace::{Merger, ReadError, Trace, check, read};
+use quorumscope_trace::{Merger, ReadError, Rule, Trace, check, read};
 use serde_json::Value;
 
 /// For each line, the `send` of its message, or else the line itself.
@@ -53,6 +53,21 @@ fn seems_late(lines: &[Value], is_dropped: &dyn Fn(usize) -> bool, accused: usiz
         }
     }
     hidden.iter().any(|id| arrivals.get(id) > Some(&accused))
+}
+
+/// Whether the first vote request from line `cut` on repeats an earlier one. The earlier request's answer can elect the
+/// candidate, and the rest of the trace then looks exactly as if the candidate had not waited for its votes.
+fn begins_with_repeated_request(lines: &[Value], cut: usize) -> bool {
+    let is_request = |line: &&Value| line["type"] == "vote";
+    let (before, after) = lines.split_at(cut.min(lines.len()));
+    after.iter().find(is_request).is_some_and(|first| {
+        let mut earlier = before.iter().filter(is_request);
+        earlier.any(|request| {
+            ["from", "to", "term"]
+                .iter()
+                .all(|key| request[key] == first[key])
+        })
+    })
 }
 
 fn assert_no_accusation(seed: u64) {
@@ -112,7 +127,19 @@ fn assert_no_accusation(seed: u64) {
         first_vote.unwrap_or(0) + 1 + below(4, 0),
         below(lines.len(), 1),
     ] {
-        is_judged("the start", without(&|place| place < cut));
+        let late = without(&|place| place < cut);
+        if begins_with_repeated_request(&lines, cut) {
+            let report = late.and_then(|trace| check(&trace));
+            for finding in report.iter().flat_map(|report| &report.findings) {
+                assert!(
+                    finding.rule == Rule::ElectedByMajority
+                        && finding.explanation.advice.contains("leaves out some votes"),
+                    "seed {seed}: {finding:#?}"
+                );
+            }
+        } else {
+            is_judged("the start", late);
+        }
         is_judged("the end", without(&|place| place > cut));
     }
     let files = split(&lines);
