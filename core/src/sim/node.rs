@@ -19,7 +19,7 @@ use crate::contract::Running;
 use crate::digest::HashedIfSet;
 use crate::ids::{EventId, ServerId};
 use crate::random::{Random, Stream};
-use crate::server::{Durable, Input, Protocol, Server, Timer};
+use crate::server::{Durable, Input, PeerMessage, Protocol, Server, Timer};
 use crate::spec::Ability;
 use crate::time::Time;
 use crate::{raft, zab};
@@ -203,6 +203,19 @@ impl Node {
     /// Whether input has to wait behind what came earlier.
     pub(crate) fn is_busy(&self) -> bool {
         self.paused || !self.backlog.is_empty()
+    }
+
+    /// The messages that have come from other servers without a connection, and that this one has yet to read.
+    pub(crate) fn unread_messages(&self) -> impl Iterator<Item = &PeerMessage> {
+        self.backlog
+            .iter()
+            .filter_map(|(waiting, _)| match waiting {
+                Waiting::Input(input) => match &**input {
+                    Input::Peer { message, .. } => Some(message),
+                    _ => None,
+                },
+                Waiting::Packet(_) => None,
+            })
     }
 }
 

@@ -13,6 +13,10 @@ use super::survey::Survey;
 /// A script, and what the state line says at its end.
 const CASES: &[(&str, &str)] = &[
     (
+        "servers 3; set snapshot-every 2; set snapshot-keep 0; set snapshot-chunk 300; timeout S1; wait 200ms; crash S3; request S1; wait 99ms; request S1; wait 99ms; request S1; wait 99ms; request S1; wait 200ms; restart S3; disk S3 3s; wait 400ms",
+        "S3 catches up with S1: it gets a snapshot",
+    ),
+    (
         "servers 3; cut S1 -> S3; cut S2 -> S3; timeout S3; wait 40ms",
         "S1 and S2 cannot answer S3. S3 keeps asking for votes, which restarts the election timers of S1 and S2.",
     ),
@@ -229,9 +233,14 @@ const TRAPS: &[(&str, &str, &str)] = &[
         "expires within",
     ),
     (
-        "servers 3; set snapshot-every 2; set snapshot-keep 0; set snapshot-chunk 300; timeout S1; wait 200ms; crash S3; request S1; wait 99ms; request S1; wait 99ms; request S1; wait 99ms; request S1; wait 200ms; restart S3; disk S3 3s; wait 400ms",
-        "S1 leads",
-        "gets a snapshot",
+        "servers 3; timeout S1; wait 200ms; pause S2; disk S3 full; pause S3; request S1; wait 100ms; resume S3",
+        "S1 cannot commit entry 2",
+        "S1 can commit",
+    ),
+    (
+        "servers 5; timeout S1; wait 200ms; isolate S5; until S5 candidate; pause S5; reconfigure S1 S2 S3; wait 1s; crash S4; crash S1; crash S2; wait 1s",
+        "S1 and S2 are down",
+        "S5 is paused",
     ),
     (
         "protocol etcd; servers 3; timeout S1; wait 1s; client A lease grant 2 --id a1; client A put k 1 --lease a1; wait 200ms; request S1; request S1; request S1; request S1; request S1; request S1; request S1; request S1; request S1",

@@ -12,8 +12,6 @@ use crate::zab::SyncMode;
 
 /// So few entries are on their way as a matter of course.
 const USUAL: u64 = 2;
-/// A Raft leader waits for at least so many heartbeats until a piece of a snapshot is confirmed.
-const MIN_SNAPSHOT_HEARTBEATS: u64 = 10;
 
 /// Whether the reader holds a message on the connection of two servers, behind which all later ones wait.
 fn is_held_up(health: Health<'_>, leader: ServerId, learner: ServerId) -> bool {
@@ -79,11 +77,6 @@ fn way(health: Health<'_>, leader: ServerId, learner: ServerId) -> Option<CatchU
     if let Some(transfer) = progress.transfer() {
         // A follower installs a snapshot before its disk has confirmed all of it.
         if there.commit_index() >= transfer.last {
-            return None;
-        }
-        // The leader gives a transfer up if no piece is confirmed in time, so a slow disk may never get the whole.
-        let timeout = health.world.settings().raft.heartbeat * MIN_SNAPSHOT_HEARTBEATS;
-        if health.world.node(learner)?.disk().latency() >= timeout {
             return None;
         }
         return Some(CatchUp::Snapshot(

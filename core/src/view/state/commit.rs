@@ -313,8 +313,8 @@ impl Position {
             None => true,
             // What is on the disk already needs no write. A resumed voter has yet to read its disk's confirmations.
             Some(Obstacle::DiskFull) => {
-                voter != leader
-                    && (self.is_on_disk(health, leader, voter) || health.has_backlog(voter))
+                let may_be_stored = health.has_backlog(voter) && self.is_at(health, leader, voter);
+                voter != leader && (may_be_stored || self.is_on_disk(health, leader, voter))
             }
             Some(Obstacle::Down | Obstacle::Paused | Obstacle::Observer) => false,
             // A voter that has the entry needs only the way back.

@@ -250,13 +250,20 @@ fn is_informed(health: Health<'_>, id: ServerId) -> bool {
         .raft_disk(id)
         .map(|disk| disk.log.last_position());
     let zab = health.world.nodes()[id.position()].disk().image().zab();
-    // A paused candidate may find the votes of its own configuration waiting for it.
-    let outline = health.world.outline(id);
     health.is_awake(id)
-        || outline.is_some_and(|own| own.role == ServerRole::Candidate)
+        || has_unread_vote(health, id)
         || health.may_be_split()
         || raft.is_some_and(|last| (last.term.number(), last.index.number()) >= (term, committed))
         || zab.is_some_and(|disk| disk.last_zxid().number() >= committed)
+}
+
+/// Whether a paused Raft candidate will find a vote when it resumes. That vote counts in its own configuration.
+fn has_unread_vote(health: Health<'_>, id: ServerId) -> bool {
+    let unread = health.world.nodes()[id.position()].unread_messages();
+    let unread = unread.filter_map(|message| health.world.raft_message(message));
+    let outline = health.world.outline(id);
+    outline.is_some_and(|own| own.role == ServerRole::Candidate)
+        && (unread.chain(health.raft_to(id))).any(|message| message.granted() == Some(true))
 }
 
 /// Whether a voter may have done its part in a server's present election before it failed.
