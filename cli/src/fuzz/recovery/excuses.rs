@@ -8,6 +8,7 @@ use quorumscope_core::spec::Ability;
 use quorumscope_core::time::{Duration, Time};
 
 use super::calm::PATIENCE;
+use super::demands::probed_index;
 use crate::fuzz::faults::lasting::Majority;
 use crate::fuzz::trial::Trial;
 
@@ -85,13 +86,18 @@ impl Elections {
 
     /// Whether some one server has lately been drawn away again and again, by draws that count.
     fn are_repeated(&self, now: Time, counts: impl Fn(&Draw) -> bool) -> bool {
+        self.most_draws(now, counts) >= REPEATEDLY
+    }
+
+    /// How often the most affected server has been drawn away within [`PATIENCE`], by draws that count.
+    fn most_draws(&self, now: Time, counts: impl Fn(&Draw) -> bool) -> usize {
         let recent = self.draws.iter().rev();
         let recent = recent.take_while(|draw| now.since(draw.at) <= PATIENCE);
         let mut times = vec![0; self.seen.len()];
         for draw in recent.filter(|draw| counts(draw)) {
             times[draw.follower.position()] += 1;
         }
-        times.iter().any(|times| *times >= REPEATEDLY)
+        times.into_iter().max().unwrap_or(0)
     }
 }
 
@@ -133,7 +139,11 @@ fn keeps_being_deposed(trial: &Trial, majority: &Majority) -> bool {
         majority.sound.contains(&draw.follower)
             && (draw.is_outsider || has_faulty_link(draw.candidate))
     };
-    !is_guarded && trial.elections.are_repeated(trial.world.now(), disrupts)
+    // In Figure 2, each new leader walks back from its last entry, so rare disruptions can keep a long log from being repaired.
+    let is_backtracking = !raft.algorithm.fast_backtracking
+        && (majority.sound.iter()).any(|server| probed_index(&trial.world, *server).is_some());
+    let needed = if is_backtracking { 2 } else { REPEATEDLY };
+    !is_guarded && trial.elections.most_draws(trial.world.now(), disrupts) >= needed
 }
 
 /// Under Zab: every server adopts the best vote that it hears, even if some of the servers that the candidate needs are
@@ -248,6 +258,22 @@ mod tests {
             "",
             "timeout S1; wait 200ms; isolate S3; wait 5s"
         ));
+    }
+
+    #[test]
+    fn two_disruptions_are_an_excuse_only_while_the_leader_walks_back_through_its_log() {
+        let writes = "request S1; ".repeat(200);
+        let behind = format!("timeout S1; wait 200ms; crash S2; {writes}wait 2s; crash S1");
+        let disruption = "timeout S3; wait 30ms; pause S3; until S1 leader; wait 100ms";
+        let once = format!(
+            "{behind}; pause S3; restart S1; restart S2; until S1 leader; cut S1 -> S3; cut S2 -> S3; resume S3; timeout S3; {disruption}"
+        );
+        let twice = format!("{once}; resume S3; timeout S3; timeout S3; {disruption}");
+        let slow = "set fast-backtracking off";
+        assert!(is_excused(slow, &twice));
+        assert!(!is_excused(slow, &once));
+        assert!(!is_excused(slow, &format!("{twice}; wait 8s")));
+        assert!(!is_excused("", &twice));
     }
 
     #[test]

@@ -5,13 +5,10 @@
 //! cluster, whose clients have something to lose.
 
 use quorumscope_core::ids::ServerId;
-use quorumscope_core::raft::ProgressState;
-use quorumscope_core::sim::World;
-use quorumscope_core::time::Duration;
 use quorumscope_core::view::leader_of;
 
 use super::calm::{self, Failed, PATIENCE};
-use super::demands::insist;
+use super::demands::{insist, wait_for_backtracking};
 use super::excuses;
 use super::tenants::{self, Tenants};
 use crate::fuzz::dice::{Beside, Dice};
@@ -78,29 +75,8 @@ fn strike_anew(trial: &mut Trial, dice: &mut Dice) -> Result<(), Failed> {
 
 fn keep_leader(trial: &mut Trial, majority: &Majority) -> Result<(), Failed> {
     insist(trial, STABLE, PATIENCE)?;
-    wait_for_backtracking(trial, majority);
+    wait_for_backtracking(trial, &majority.sound);
     Ok(())
-}
-
-/// Lets time pass while the leader keeps lowering `nextIndex` for a sound follower. Figure 2 of the Raft paper needs a
-/// round trip for each entry that the follower lacks, which for a long log takes longer than any demand waits.
-fn wait_for_backtracking(trial: &mut Trial, majority: &Majority) {
-    if trial.world.settings().raft.algorithm.fast_backtracking {
-        return;
-    }
-    let probed_indexes = |world: &World| -> Option<u64> {
-        let leader = world.server(leader_of(world)?)?.raft()?;
-        let followers = majority.sound.iter().filter_map(|id| leader.progress(*id));
-        let probed = followers.filter(|progress| progress.state() == ProgressState::Probe);
-        let indexes = probed.map(|progress| progress.next_index().number());
-        indexes.reduce(|sum, index| sum + index)
-    };
-    while let Some(before) = probed_indexes(&trial.world) {
-        trial.pass(Duration::from_secs(2));
-        if probed_indexes(&trial.world).is_none_or(|after| after >= before) {
-            return;
-        }
-    }
 }
 
 /// Excuses a failure whose cause is known. A change of members that was under way may have taken the majority from the
@@ -128,33 +104,7 @@ mod tests {
     use quorumscope_core::script::parse;
 
     use super::*;
-    use crate::fuzz::recovery::demands::demand;
     use crate::fuzz::trial::shows;
-
-    #[test]
-    fn the_demands_wait_only_while_a_leader_walks_back_through_its_log() {
-        let waited = |setting: &str, fault: &str| {
-            let header = format!("servers 3\nset fast-backtracking {setting}");
-            let mut trial = Trial::new(parse(&header).unwrap().header);
-            let writes = "request S1; ".repeat(200);
-            let script = format!(
-                "timeout S1; wait 200ms; crash S3; {writes}wait 2s; crash S1; restart S3; timeout S2; until S2 leader; {fault}"
-            );
-            let lines: Vec<_> = script.split("; ").map(str::to_owned).collect();
-            assert!(demand(&mut trial, &lines).is_ok());
-            let majority = Majority {
-                sound: vec![ServerId::new(2), ServerId::new(3)],
-                faulty: vec![ServerId::new(1)],
-            };
-            let start = trial.world.now();
-            wait_for_backtracking(&mut trial, &majority);
-            trial.world.now().since(start).as_millis()
-        };
-        // 200 round trips of 20 to 30 ms.
-        assert_eq!(waited("off", "wait 1ms"), 6_000);
-        assert_eq!(waited("off", "cut S3 -> S2"), 2_000);
-        assert_eq!(waited("on", "wait 1ms"), 0);
-    }
 
     #[test]
     fn a_majority_that_keeps_no_leader_is_a_finding_that_replays() {

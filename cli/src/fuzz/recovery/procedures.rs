@@ -6,7 +6,7 @@ use quorumscope_core::time::Duration;
 use quorumscope_core::view::leader_of;
 
 use super::calm::{self, Failed, PATIENCE, RELIABLE, wait_until};
-use super::demands::insist;
+use super::demands::{insist, wait_for_backtracking};
 use crate::fuzz::dice::{Beside, Dice};
 use crate::fuzz::trial::Trial;
 
@@ -164,6 +164,7 @@ impl Operator<'_> {
             self.trial.pass(self.dice.span(5_000, 40_000));
         }
         self.trial.order("client X close");
+        wait_for_backtracking(self.trial, &[new]);
         let outcome = insist(self.trial, &format!("{new} voter"), PATIENCE * 5);
         if self.trial.world.leads(leader) && term_of(self.trial) == term {
             outcome?;
