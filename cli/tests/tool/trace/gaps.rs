@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 use std::fmt::Write;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use quorumscope_trace::{Merger, ReadError, Rule, Trace, check, read};
+use quorumscope_trace::{Body, Finding, Merger, Message, ReadError, Rule, Trace, check, read};
 use serde_json::Value;
 
 /// For each line, the `send` of its message, or else the line itself.
@@ -58,16 +58,24 @@ fn seems_late(lines: &[Value], is_dropped: &dyn Fn(usize) -> bool, accused: usiz
 /// Whether the first vote request from line `cut` on repeats an earlier one. The earlier request's answer can elect the
 /// candidate, and the rest of the trace then looks exactly as if the candidate had not waited for its votes.
 fn begins_with_repeated_request(lines: &[Value], cut: usize) -> bool {
-    let is_request = |line: &&Value| line["type"] == "vote";
     let (before, after) = lines.split_at(cut.min(lines.len()));
-    after.iter().find(is_request).is_some_and(|first| {
-        let mut earlier = before.iter().filter(is_request);
-        earlier.any(|request| {
-            ["from", "to", "term"]
-                .iter()
-                .all(|key| request[key] == first[key])
-        })
+    let first = after.iter().find(|line| line["type"] == "vote");
+    let keys = ["type", "from", "to", "term"];
+    first.is_some_and(|first| {
+        let is_same = |line: &Value| keys.iter().all(|key| line[key] == first[key]);
+        before.iter().any(is_same)
     })
+}
+
+/// Whether a finding says only that the sender of the trace's first vote request leads that term without a majority.
+fn doubts_first_election(trace: &Trace, finding: &Finding) -> bool {
+    let mut messages = trace.messages.iter();
+    let request = messages.find(|message| matches!(message.body, Body::Vote { .. }));
+    let append = messages.find(|message| message.sent == finding.line);
+    let sender = |message: &Message| (message.from, message.term);
+    finding.rule == Rule::ElectedByMajority
+        && append.is_some()
+        && append.map(sender) == request.map(sender)
 }
 
 fn assert_no_accusation(seed: u64) {
@@ -128,12 +136,12 @@ fn assert_no_accusation(seed: u64) {
         below(lines.len(), 1),
     ] {
         let late = without(&|place| place < cut);
-        if begins_with_repeated_request(&lines, cut) {
-            let report = late.and_then(|trace| check(&trace));
-            for finding in report.iter().flat_map(|report| &report.findings) {
+        if let Ok(trace) = &late
+            && begins_with_repeated_request(&lines, cut)
+        {
+            for finding in check(trace).iter().flat_map(|report| &report.findings) {
                 assert!(
-                    finding.rule == Rule::ElectedByMajority
-                        && finding.explanation.advice.contains("leaves out some votes"),
+                    doubts_first_election(trace, finding),
                     "seed {seed}: {finding:#?}"
                 );
             }
