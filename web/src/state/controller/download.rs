@@ -45,6 +45,7 @@ impl<P: Pictures> Controller<P> {
     fn begin_download(&mut self, model: &mut Model, subject: &'static str, pending: Pending) {
         // A lecture cannot move to the other module, and it must give its run back before that run moves.
         self.leave(model);
+        self.presenting.range = None;
         let is_for_address = pending == Pending::Address;
         self.download = Some(Download {
             subject,

@@ -10,6 +10,7 @@ use crate::state::controller::Effect;
 use crate::state::disaster::Wish;
 use crate::state::draft::Draft;
 use crate::state::given::StartingState;
+use crate::state::lecture;
 use crate::state::pane::Pane;
 use crate::state::scenarios::SCENARIOS;
 use crate::state::what_if::{Change, Prediction, WhatIf};
@@ -170,6 +171,20 @@ fn an_addressed_run_ends_a_blanked_lecture_and_gives_the_entry_back_if_it_is_can
     page.press("Escape");
     page.lacks("dialog");
     assert!(page.effects.iter().any(is_stamp));
+}
+
+#[test]
+fn an_addressed_run_closes_the_question_for_a_range_of_slides() {
+    let mut page = worked();
+    let no_steps = Some((5, 4));
+    page.act(Action::Present(lecture::Wish::Export(
+        lecture::Format::Pictures,
+        no_steps,
+    )));
+    page.see(".range-dialog");
+    page.act(Action::AwaitDownload(true));
+    page.press("Escape");
+    page.lacks("dialog");
 }
 
 #[test]
