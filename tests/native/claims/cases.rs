@@ -13,7 +13,7 @@ use super::survey::Survey;
 /// A script, and what the state line says at its end.
 const CASES: &[(&str, &str)] = &[
     (
-        "servers 3; set snapshot-every 2; set snapshot-keep 0; set snapshot-chunk 300; timeout S1; wait 200ms; crash S3; request S1; wait 99ms; request S1; wait 99ms; request S1; wait 99ms; request S1; wait 200ms; restart S3; disk S3 3s; wait 400ms",
+        "servers 3; set snapshot-every 2; set snapshot-keep 0; set snapshot-chunk 300; timeout S1; wait 200ms; crash S3; request S1; wait 99ms; request S1; wait 99ms; request S1; wait 99ms; request S1; wait 200ms; restart S3; disk S3 1s; wait 400ms",
         "S3 catches up with S1: it gets a snapshot",
     ),
     (
@@ -217,6 +217,21 @@ const CASES: &[(&str, &str)] = &[
 
 /// A script, what the state line says at its end, and a false sentence that is near at hand.
 const TRAPS: &[(&str, &str, &str)] = &[
+    (
+        "servers 3; set snapshot-every 2; set snapshot-keep 0; set snapshot-chunk 300; timeout S1; wait 200ms; crash S3; load 5; wait 2s; restart S3; disk S3 3s; wait 3s",
+        "S1 leads",
+        "gets a snapshot",
+    ),
+    (
+        "servers 5; set election-timeout 2s..3s; cut S5 S1; cut S5 S2; disk S4 1s; timeout S5; wait 40ms; pause S5; cut S3 S5; timeout S1; timeout S1; wait 200ms; reconfigure S1 S2 S3; wait 300ms; crash S1; crash S2; wait 100ms",
+        "S5 is paused",
+        "vote. S1 and S2 are down.",
+    ),
+    (
+        "servers 3; timeout S1; wait 200ms; pause S2; disk S3 50ms; request S1; until S3 log 2; pause S3; disk S3 full; wait 200ms; resume S3",
+        "S1 cannot commit entry 2",
+        "S1 can commit",
+    ),
     (
         "servers 3; timeout S1; wait 200ms; pause S2; request S1; until S3 log 2; pause S3; wait 5ms; disk S3 full; wait 60ms; resume S3",
         "S1 can commit entry 2",

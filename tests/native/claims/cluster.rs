@@ -788,16 +788,12 @@ fn catches_up(now: &Experiment<'_>, id: ServerId, leader: ServerId, way: CatchUp
     let has_left = |later: &World| !later.configuration_of(leader).unwrap().contains(id);
     // Small batches over a slow link can take minutes, so steady progress is enough.
     let has_advanced = |later: &World| later.outline(id).unwrap().applied >= own.applied + 20;
-    // The follower's disk stores a snapshot's chunks one after the other, and these runs have snapshots of a few dozen.
-    let chunks = match way {
-        CatchUp::Snapshot(_) => 40,
-        _ => 0,
-    };
-    let timeout = Duration::from_secs(60) + now.node(id).disk().latency() * chunks;
-    ensure!(now.within(timeout, |later| has_caught_up(later)
-        || has_advanced(later)
-        || now.is_over(leader, later)
-        || has_left(later)));
+    ensure!(
+        now.within(Duration::from_secs(60), |later| has_caught_up(later)
+            || has_advanced(later)
+            || now.is_over(leader, later)
+            || has_left(later))
+    );
     Ok(())
 }
 

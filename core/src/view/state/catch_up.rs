@@ -79,6 +79,11 @@ fn way(health: Health<'_>, leader: ServerId, learner: ServerId) -> Option<CatchU
         if there.commit_index() >= transfer.last {
             return None;
         }
+        // The leader gives a stalled transfer up and sends its newest snapshot, so such a disk may never get a whole one.
+        let stall_limit = health.world.settings().raft.stall_limit();
+        if health.world.node(learner)?.disk().latency() >= stall_limit {
+            return None;
+        }
         return Some(CatchUp::Snapshot(
             transfer.stored * 10 / transfer.size.max(1),
         ));

@@ -311,11 +311,8 @@ impl Position {
         };
         let answers = match health.obstacle(leader, voter) {
             None => true,
-            // What is on the disk already needs no write. A resumed voter has yet to read its disk's confirmations.
-            Some(Obstacle::DiskFull) => {
-                let may_be_stored = health.has_backlog(voter) && self.is_at(health, leader, voter);
-                voter != leader && (may_be_stored || self.is_on_disk(health, leader, voter))
-            }
+            // What is on the disk already needs no write.
+            Some(Obstacle::DiskFull) => voter != leader && self.is_on_disk(health, leader, voter),
             Some(Obstacle::Down | Obstacle::Paused | Obstacle::Observer) => false,
             // A voter that has the entry needs only the way back.
             Some(_) => {
@@ -335,9 +332,13 @@ impl Position {
     fn is_on_disk(self, health: Health<'_>, leader: ServerId, voter: ServerId) -> bool {
         match self {
             Self::Entry(index) => {
-                let there = health.raft(voter);
-                there.is_some_and(|it| it.durable_index() >= index)
-                    && self.is_at(health, leader, voter)
+                // The disk itself decides, because a resumed voter has yet to read its confirmations.
+                let disk = health.world.raft_disk(voter);
+                let stored = disk.and_then(|disk| disk.log.term_at(index));
+                let known = health
+                    .raft(voter)
+                    .and_then(|there| there.log().term_at(index));
+                stored == known && self.is_at(health, leader, voter)
             }
             Self::Transaction(zxid) => {
                 let disk = health.world.node(voter).map(|node| node.disk().image());

@@ -5,6 +5,7 @@ use super::health::{Health, Obstacle};
 use super::{bottlenecks, campaigns, delays, zab_election};
 use crate::contract::gated;
 use crate::ids::ServerId;
+use crate::raft::MessageKind;
 use crate::sentence::{Topic, Urgency};
 use crate::server::ServerRole;
 use crate::sim::Node;
@@ -257,13 +258,18 @@ fn is_informed(health: Health<'_>, id: ServerId) -> bool {
         || zab.is_some_and(|disk| disk.last_zxid().number() >= committed)
 }
 
-/// Whether a paused Raft candidate will find a vote when it resumes. That vote counts in its own configuration.
+/// Whether a paused Raft candidate may find a vote when it resumes. That vote counts in its own configuration.
 fn has_unread_vote(health: Health<'_>, id: ServerId) -> bool {
     let unread = health.world.nodes()[id.position()].unread_messages();
     let unread = unread.filter_map(|message| health.world.raft_message(message));
     let outline = health.world.outline(id);
-    outline.is_some_and(|own| own.role == ServerRole::Candidate)
-        && (unread.chain(health.raft_to(id))).any(|message| message.granted() == Some(true))
+    let is_sent = unread.chain(health.raft_to(id)).any(|message| {
+        message.kind() == MessageKind::RequestVoteReply && message.granted() == Some(true)
+    });
+    // A voter replies only when its disk has stored the vote, even if it has gone on to a later term meanwhile.
+    let mut writers = health.awake().filter(|voter| health.is_writing(*voter));
+    let may_be_stored = writers.any(|voter| health.carries(voter, id));
+    outline.is_some_and(|own| own.role == ServerRole::Candidate) && (is_sent || may_be_stored)
 }
 
 /// Whether a voter may have done its part in a server's present election before it failed.
