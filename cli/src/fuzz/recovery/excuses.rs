@@ -141,9 +141,24 @@ fn keeps_being_deposed(trial: &Trial, majority: &Majority) -> bool {
     };
     // In Figure 2, each new leader walks back from its last entry, so rare disruptions can keep a long log from being repaired.
     let is_backtracking = !raft.algorithm.fast_backtracking
-        && (majority.sound.iter()).any(|server| probed_index(&trial.world, *server).is_some());
+        && (majority.sound.iter()).any(|server| keeps_backtracking(&trial.world, *server));
     let needed = if is_backtracking { 2 } else { REPEATEDLY };
     !is_guarded && trial.elections.most_draws(trial.world.now(), disrupts) >= needed
+}
+
+/// Whether leaders lower `nextIndex` for a follower again and again, in a copy of the world that runs on for two seconds.
+/// Every new leader probes, and a sound repair takes a step or two.
+fn keeps_backtracking(world: &World, follower: ServerId) -> bool {
+    let mut copy = world.clone();
+    let end = copy.now() + Duration::from_secs(2);
+    let mut before = probed_index(&copy, follower);
+    let mut steps = 0;
+    while copy.step_until(end).is_some() {
+        let after = probed_index(&copy, follower);
+        steps += usize::from(after.is_some() && after < before);
+        before = after;
+    }
+    steps >= REPEATEDLY
 }
 
 /// Under Zab: every server adopts the best vote that it hears, even if some of the servers that the candidate needs are
@@ -274,6 +289,11 @@ mod tests {
         assert!(!is_excused(slow, &once));
         assert!(!is_excused(slow, &format!("{twice}; wait 8s")));
         assert!(!is_excused("", &twice));
+        // A new leader probes its followers even if their logs agree with its own.
+        let brief = "timeout S3; timeout S3; wait 30ms; pause S3; until leader";
+        let deaf = "timeout S1; wait 200ms; cut S1 -> S3; cut S2 -> S3";
+        let in_step = format!("{deaf}; {brief}; wait 300ms; resume S3; {brief}");
+        assert!(!is_excused(slow, &in_step));
     }
 
     #[test]
