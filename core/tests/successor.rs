@@ -1,6 +1,7 @@
 //! The recovery of Zab after a reconfiguration has named the next leader.
 
 use quorumscope_core::history::Player;
+use quorumscope_core::view::Scope;
 use quorumscope_core::zab::Phase;
 
 #[test]
@@ -16,5 +17,9 @@ fn a_named_successor_was_not_chosen_by_votes_whichever_server_learns_first() {
         }
         let summary = player.recovery().unwrap().summary(Phase::Election);
         assert!(summary.ends_with("is the successor"), "{seed}: {summary}");
+        let episodes = player.episodes(&player.view(&Scope::default()), 100);
+        let mut texts = episodes.iter().map(|episode| &episode.row.line.text);
+        let election = texts.rfind(|text| text.starts_with("election:")).unwrap();
+        assert!(election.ends_with("without a vote"), "{seed}: {election}");
     }
 }

@@ -5,7 +5,7 @@ use std::fmt;
 
 use super::election::vote::{ServerState, Vote};
 use super::epoch::Pair;
-use super::fact::{DropReason, LookingReason, SyncPlan, ZabFact};
+use super::fact::{DropReason, ElectionEnd, LookingReason, SyncPlan, ZabFact};
 use super::reasons;
 use super::role::SyncMode;
 use crate::explain::{Explain, Gist, Rule, Weight};
@@ -109,7 +109,12 @@ fn election(fact: &ZabFact) -> String {
             "has a quorum for its vote ({}) and waits {wait} for a better candidate",
             Servers(supporters)
         ),
-        ZabFact::ElectionEnded { vote, state, .. } => match state {
+        ZabFact::ElectionEnded {
+            vote, state, how, ..
+        } => match state {
+            ServerState::Leading if *how == ElectionEnd::Designated => {
+                "takes over without a vote".into()
+            }
             ServerState::Leading => "wins the election".into(),
             ServerState::Observing => format!("follows {} as an observer", vote.leader),
             _ => format!("follows {}", vote.leader),

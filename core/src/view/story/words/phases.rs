@@ -32,11 +32,13 @@ impl<'a> Run<'a> {
                 let history = last
                     .filter(|last| last.counter() > 0)
                     .map(|last| format!(" with its history up to {}", Pair(last)));
+                let news = if recovery.is_designated {
+                    format!("election: {leader} takes over without a vote")
+                } else {
+                    format!("election: {leader} wins{}", history.unwrap_or_default())
+                };
                 let end = self.end_of_phase(row);
-                (
-                    format!("election: {leader} wins{}", history.unwrap_or_default()),
-                    end.and_then(|end| self.key_wording().line(end).why),
-                )
+                (news, end.and_then(|end| self.key_wording().line(end).why))
             }
             Phase::Discovery => (
                 format!("discovery: a quorum accepts {leader}'s new epoch {epoch}"),
