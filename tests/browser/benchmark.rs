@@ -41,11 +41,11 @@ const FRAME_BUDGETS: [(&str, f64); 19] = [
 /// Addresses, and the share of the baseline's main-thread time that a frame may take there.
 const MAIN_THREAD_SHARES: [(&str, f64); 3] = [
     ("laboratory.html?paused&servers=5", 1.0),
-    ("laboratory.html?paused&servers=13&protocol=zab", 0.8),
-    ("embed.html?show=ring", 1.05),
+    ("laboratory.html?paused&servers=13", 0.85),
+    ("embed.html?show=ring", 1.0),
 ];
 /// The same for the time from the laboratory's request to its first frame.
-const FIRST_FRAME_SHARE: f64 = 1.05;
+const FIRST_FRAME_SHARE: f64 = 1.0;
 
 /// Notes when the first frame with servers has been drawn.
 const FIRST_FRAME: &str = "if (location.hash === '#first') window.first = new Promise(done => {
