@@ -26,6 +26,7 @@ interface! {
         fn awaits_disk(self: &Self) -> bool;
         fn abstention(self: &Self, winner: zab::Vote) -> Option<zab::Abstention>;
         fn may_write_fuzzy(self: &Self, zxid: Zxid) -> bool;
+        fn kept_votes(self: &Self, voter: ServerId) -> impl Iterator<Item = zab::Vote>;
         fn has_leaders_history(self: &Self) -> bool;
     }
 }

@@ -530,6 +530,56 @@ const TRAPS: &[(&str, &str, &str)] = &[
         "S3 and S4 stand for election",
         "split",
     ),
+    (
+        "servers 1; set election-timeout 150ms..170ms; clock S1 drift 200000ppm; disk S1 143ms; wait 10ms",
+        "There is no leader",
+        "cannot come back",
+    ),
+    (
+        "servers 3; timeout S1; wait 200ms; pause S2; pause S3; wait 500ms; resume S2",
+        "S1 leads.",
+        "ready for writes",
+    ),
+    (
+        "servers 3; timeout S1; wait 200ms; client A open S2 timeout 2s; client A create /e ephemeral; wait 200ms; link S3 -> S1 latency 1s; client A connect S3; wait 40ms; crash S3; client A connect S2; wait 200ms; client A kill; wait 200ms",
+        "Its session will expire.",
+        "expires within",
+    ),
+    (
+        "protocol zab; servers 3; wait 500ms; client A open S2 timeout 2s; client A create /e ephemeral; wait 200ms; link S1 -> S3 latency 250ms; client A connect S1; wait 20ms; client A connect S2; wait 100ms; client A kill; wait 100ms",
+        "Its session will expire.",
+        "expires within",
+    ),
+    (
+        "protocol zab; set init-limit 20; crash S1; crash S2; drop all LEADERINFO; wait 2300ms; cut S1 S2; cut S1 S5; cut S2 S5; restart S1; restart S2; wait 60ms; crash S1; crash S2; restart S1; restart S2; wait 100ms; crash S3; crash S4; drop none; heal S1 S5; heal S2 S5",
+        "S5 is elected",
+        "too few servers",
+    ),
+    (
+        "protocol zab; crash S3; crash S4; until message NEWLEADER; link S2 -> S5 latency 100ms; wait 40ms; crash S1; cut S1 S2; restart S1",
+        "S5 is elected",
+        "too few servers",
+    ),
+    (
+        "set batch 1; set inflight 1; timeout S1; wait 200ms; crash S3; request S1; request S1; request S1; request S1; request S1; request S1; request S1; request S1; wait 1s; crash S4; crash S5; disk S2 190ms; link S1 S3 latency 35ms; restart S3; request S1",
+        "S3 catches up with S1",
+        "only S1 has. The disk of S2",
+    ),
+    (
+        "set batch 1; set inflight 1; timeout S1; wait 200ms; crash S3; request S1; request S1; request S1; request S1; request S1; request S1; request S1; request S1; wait 1s; crash S4; crash S5; disk S2 125ms; link S1 S3 latency 36ms; restart S3; request S1; until S2 log 10",
+        "S3 catches up with S1",
+        "only S1 has. The disk of S2",
+    ),
+    (
+        "protocol zab; crash S1; wait 1s; cut S1 S5; cut S1 S4; restart S1; wait 100ms; cut S1 S2; cut S1 S3; heal S1 S5",
+        "S1 serves no clients",
+        "S1 joins only when",
+    ),
+    (
+        "protocol zab; servers 3; clock S1 drift -200000ppm; clock S2 drift -200000ppm; clock S3 drift -200000ppm; disk S1 1s; disk S2 1s; disk S3 1s; wait 10ms",
+        "There is no leader",
+        "too slow",
+    ),
 ];
 
 /// Stops exactly where the last line does.
@@ -587,6 +637,19 @@ fn each_case_names_its_own_obstacle() {
     });
     let wrong: Vec<_> = wrong.collect();
     assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn chubbys_promises_are_late_only_by_the_clock_of_the_candidate() {
+    for (clock, is_late) in [("0ppm", true), ("-200000ppm", false)] {
+        let player = play(&format!(
+            "protocol chubby; servers 3; network latency 155ms; clock S3 drift {clock}; wait 10ms"
+        ));
+        let state = state_of(player.world());
+        let mut texts = state.iter().map(ToString::to_string);
+        let says_late = texts.any(|text| text.contains("longer than the election timeout"));
+        assert_eq!(says_late, is_late, "{clock}");
+    }
 }
 
 #[test]

@@ -282,8 +282,17 @@ pub(super) fn expires(
         Silence::Unknown => {}
     }
     let deadline = |world: &World, leader| world.server(leader)?.session_deadline(session);
+    // An operator can start a second ensemble with a copy of the session. The claim is about the client's own ensemble.
+    let has_member = |leader, server| {
+        let members = now.world.configuration_of(leader).unwrap();
+        members.contains(server)
+    };
+    let is_foreign = |leader| {
+        let own = |other| has_member(other, client(now.world, id).server());
+        !own(leader) && leaders(now.world).any(|other| own(other) && !has_member(leader, other))
+    };
     let leader = leaders(now.world)
-        .filter(|leader| deadline(now.world, *leader).is_some())
+        .filter(|leader| deadline(now.world, *leader).is_some() && !is_foreign(*leader))
         .max_by_key(|leader| now.outline(*leader).term)
         .ok_or("no leader times the session")?;
     let is_expired = |later: &World| {

@@ -4,7 +4,7 @@ use quorumscope_core::ids::{ServerId, Zxid};
 use quorumscope_core::machine::Timer;
 use quorumscope_core::raft;
 use quorumscope_core::random::Bits;
-use quorumscope_core::server::{ServerRole, ZabTxn};
+use quorumscope_core::server::{Server, ServerRole, ZabTxn};
 use quorumscope_core::sim::{BodyKind, World};
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::claim::{
@@ -283,7 +283,7 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
                     || !world.settings().protocol.runs_raft()
                     || !servers(world).any(has_stray)
             );
-            ensure!(!has_open_entry(world, id));
+            ensure!(!has_open_entry(world, id), !turns_clients_away(world, id));
             commits_write(now, id)?;
         }
         Claim::Replaced(id, successor) => {
@@ -733,23 +733,33 @@ pub(super) fn commits_more(world: &World, id: ServerId) -> impl Fn(&World) -> bo
     move |later| later.outline(id).unwrap().committed > committed
 }
 
+fn turns_clients_away(world: &World, id: ServerId) -> bool {
+    world.server(id).and_then(Server::dismissal).is_some()
+}
+
 fn commits_write(now: &Experiment<'_>, id: ServerId) -> Verdict {
     ensure!(now.world.leads(id), now.is_awake(id));
     // Only a Raft leader goes on committing after its removal.
     ensure!(now.world.settings().protocol.runs_raft() || groups(now.world, id)[0].contains(&id));
     let commits = commits_more(now.world, id);
+    // A leader whose majority has just returned can commit, although it admits clients only after the next heartbeat.
+    let send = |copy: &mut World| {
+        if turns_clients_away(now.world, id) {
+            order(copy, &format!("request {id}"));
+        } else {
+            write(copy, id);
+        }
+    };
     // It must take the write at once, or else a leader that only waits for its end would pass.
     let proposes = |later: &World| has_open_entry(later, id);
-    ensure!(now.after(
-        |copy| write(copy, id),
-        |copy| copy.within(Duration::from_millis(100), |later| proposes(later)
-            || commits(later)
-            || now.is_over(id, later))
-    ));
-    ensure!(now.after(
-        |copy| write(copy, id),
-        |copy| copy.eventually(|later| commits(later) || now.is_over(id, later))
-    ));
+    ensure!(now.after(send, |copy| {
+        copy.within(Duration::from_millis(100), |later| {
+            proposes(later) || commits(later) || now.is_over(id, later)
+        })
+    }));
+    ensure!(now.after(send, |copy| {
+        copy.eventually(|later| commits(later) || now.is_over(id, later))
+    }));
     Ok(())
 }
 

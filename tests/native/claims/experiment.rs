@@ -416,8 +416,15 @@ impl Experiment<'_> {
                     > before
             })
         };
+        // An observer that is to become a voter stalls ZooKeeper 3.8.0, too, until its leader is restarted.
+        let mut obstacles = cause.obstacles.iter();
+        let needs_restart = obstacles.all(|(.., obstacle)| *obstacle == Obstacle::Observer);
         let probe = |copy: &mut World| {
             if let Some(leader) = latest {
+                if needs_restart {
+                    order(copy, &format!("crash {leader}"));
+                    order(copy, &format!("restart {leader}"));
+                }
                 write(copy, leader);
             }
         };

@@ -1,6 +1,7 @@
 //! The slow links and disks that a wait depends on. A slow part that nobody waits for is not named.
 
 use super::claim::{Bottleneck, Claim};
+use super::commit;
 use super::health::Health;
 use crate::ids::ServerId;
 use crate::sim::HEADER_BYTES;
@@ -87,9 +88,19 @@ pub(super) fn critical(
             wait * 2 >= timeout(health, server) && (delay(part) * 4 >= wait || disconnects(part))
         })
     };
-    parts
-        .filter(|part| matters(*part) || congestion(health, *part).is_some())
-        .collect()
+    let is_critical = |part: &Part| matters(*part) || congestion(health, *part).is_some();
+    // The round trips of a voter that is far behind can take longer than the slow parts of all other voters.
+    let is_explained = |voter| {
+        let is_named = |part: &Part| is_critical(part) && of_part(health, *part).is_some();
+        routes.iter().any(|(own, parts)| {
+            *own == voter
+                && (!commit::is_far_behind(health, server, voter) || parts.iter().any(is_named))
+        })
+    };
+    if wait.is_some() && !is_majority(&is_explained) {
+        return Vec::new();
+    }
+    parts.filter(is_critical).collect()
 }
 
 /// The critical parts between a server and its voters, for a round that begins now.

@@ -160,6 +160,19 @@ pub(super) fn doomed(health: Health<'_>, former: ServerId, latest: ServerId) -> 
     (is_known && is_settled && !entry.is_at(health, former, latest)).then_some(entry)
 }
 
+/// Whether a voter needs more than one message of a Raft leader before it can confirm the entry that is committed next.
+pub(super) fn is_far_behind(health: Health<'_>, leader: ServerId, voter: ServerId) -> bool {
+    let replica = health.raft(leader).filter(|_| health.world.leads(leader));
+    let (Some(replica), Some(own)) = (replica, health.world.outline(voter)) else {
+        return false;
+    };
+    let entry = match next(health, leader) {
+        Some(Position::Entry(index)) => index,
+        _ => replica.log().last_index().next(),
+    };
+    entry.number() > own.last + replica.settings().max_entries_per_message as u64
+}
+
 /// The entry that a leader commits next, if it has one that is not committed.
 fn next(health: Health<'_>, leader: ServerId) -> Option<Position> {
     if let Some(replica) = health.zab(leader) {

@@ -7,6 +7,7 @@ use super::election::{could_win, lasting_obstacle};
 use super::health::{Health, Obstacle};
 use super::words::delays::sentences;
 use crate::ids::{Endpoint, ServerId};
+use crate::inspect::InspectZab;
 use crate::machine::Timer;
 use crate::script::serves_under;
 use crate::sentence::{Sentence, Topic, Urgency, words};
@@ -32,15 +33,25 @@ pub(super) fn of_majority(health: Health<'_>, servers: &[ServerId]) -> Option<Cl
     slow(health, parts).filter(|_| !servers.iter().any(is_quick))
 }
 
+/// How long a timer of a server really runs. Its clock may drift.
+fn true_length(health: Health<'_>, id: ServerId, timer: Duration) -> Duration {
+    let (now, clock) = (
+        health.world.now(),
+        health.world.nodes()[id.position()].clock(),
+    );
+    clock.true_time(clock.local(now) + timer).since(now)
+}
+
 /// Under Raft: servers could win, but links and disks are too slow for any of them to collect its votes in time.
 pub(super) fn votes_too_late(health: Health<'_>) -> Option<Vec<Claim>> {
     let (now, settings) = (health.world.now(), health.world.settings().raft);
     let timeout = settings.election_timeout.1;
     let wins_in_time = |id: ServerId| {
         let clock = health.world.nodes()[id.position()].clock();
-        let limit = clock.true_time(clock.local(now) + timeout).since(now);
-        // Candidate and voter each write to their disk before they send.
-        let own = settings.time_lost_to_own_vote(disk(health, id));
+        let limit = true_length(health, id, timeout);
+        // Candidate and voter each write to their disk before they send. The candidate times its write by its own clock.
+        let write = clock.local(now + disk(health, id)).since(clock.local(now));
+        let own = true_length(health, id, settings.time_lost_to_own_vote(write));
         let delay = |voter| {
             if voter == id {
                 own
@@ -71,9 +82,10 @@ fn is_late(health: Health<'_>, leader: ServerId, learner: ServerId) -> bool {
     );
     let step = up + down + up.max(disk(health, learner)).max(disk(health, leader));
     leader != learner
-        && health
-            .zab(leader)
-            .is_some_and(|replica| step > replica.settings().init_time())
+        && health.zab(leader).is_some_and(|replica| {
+            let limit = |id| true_length(health, id, replica.settings().init_time());
+            step > limit(leader).max(limit(learner))
+        })
 }
 
 /// Under Zab: the favourite of the election has a majority only with voters that are too slow.
@@ -104,8 +116,9 @@ pub(super) fn promises_too_late(health: Health<'_>) -> Option<Sentence> {
         }
     };
     let can_win = |id: &ServerId| {
+        let limit = true_length(health, *id, timeout);
         members.is_majority(|voter| {
-            awake.contains(&voter) && round_trip(*id, voter) + disk(health, voter) <= timeout
+            awake.contains(&voter) && round_trip(*id, voter) + disk(health, voter) <= limit
         })
     };
     let is_slow = health.leaders().is_empty()
@@ -187,7 +200,9 @@ fn lacks_witnesses(health: Health<'_>, id: ServerId, leader: ServerId) -> Option
         if voter == id {
             return is_own_vote;
         }
-        obstacle(voter).is_none() || health.is_arriving(voter, id)
+        obstacle(voter).is_none()
+            || health.is_arriving(voter, id)
+            || replica.kept_votes(voter).any(|vote| vote.leader == leader)
     };
     let cause = Cause {
         reached: None,

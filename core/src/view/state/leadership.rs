@@ -5,6 +5,7 @@ use super::health::{Health, Obstacle};
 use super::{bottlenecks, campaigns, commit, delays, election};
 use crate::ids::ServerId;
 use crate::sentence::{Topic, Urgency};
+use crate::server::Server;
 
 pub(super) fn tell(health: Health<'_>, out: &mut Vec<Statement>) {
     let leaders = health.leaders();
@@ -37,6 +38,10 @@ pub(super) fn tell(health: Health<'_>, out: &mut Vec<Statement>) {
             if let Some(tasks) = commit::postponed(health, latest) =>
         {
             out.push(tasks);
+        }
+        // A leader that has lost its majority turns clients away until the majority answers a heartbeat again.
+        (None, Power::Commits) if health.server(latest).and_then(Server::dismissal).is_some() => {
+            state(Urgency::Calm, vec![Claim::Leads(latest)]);
         }
         (None, Power::Commits) => state(
             Urgency::Calm,

@@ -201,23 +201,25 @@ fn is_news_under_way(health: Health<'_>, leader: ServerId, client: &Client) -> b
     let is_asking = owners(world, client).any(|(_, owner)| {
         owner.process().waiting() > 0 || owner.process().state() != State::Connected
     });
+    // A request can outlive the connection over which it came, so the client need not be waiting for it.
+    let may_be_own = |other: SessionId| is_asking || other == session;
     let is_report = |message: &PeerMessage| match message {
         PeerMessage::Touch(sessions) => sessions.contains(&session),
+        PeerMessage::Forward(forward) => {
+            let mut commands = forward.commands.iter();
+            commands.any(|command| may_be_own(command.session))
+        }
         PeerMessage::Zab(message) => match &**message {
             zab::Message::ToLeader(ToLeader::Ping { touched }) => {
                 touched.iter().any(|(other, _)| *other == session)
             }
-            message => {
-                is_asking
-                    && matches!(
-                        message,
-                        zab::Message::ToLeader(
-                            ToLeader::Request { .. } | ToLeader::Revalidate { .. }
-                        )
-                    )
+            zab::Message::ToLeader(ToLeader::Request { request }) => {
+                may_be_own(request.command.session)
             }
+            zab::Message::ToLeader(ToLeader::Revalidate { session, .. }) => may_be_own(*session),
+            _ => false,
         },
-        message => matches!(message, PeerMessage::Forward(_)) && is_asking,
+        PeerMessage::Raft(..) | PeerMessage::System(_) => false,
     };
     let is_sending = |id: ClientId| {
         health

@@ -151,7 +151,7 @@ fn too_few_join(health: Health<'_>, leader: ServerId) -> Option<Vec<Claim>> {
                 voter == id
                     || health.is_awake(voter) && health.carries(voter, id)
                     || health.between(voter, id).next().is_some()
-                    || replica.ballots().any(|(from, _)| from == voter)
+                    || replica.kept_votes(voter).next().is_some()
             };
             replica.state() == ServerState::Looking
                 && !health.has_backlog(id)
@@ -161,7 +161,8 @@ fn too_few_join(health: Health<'_>, leader: ServerId) -> Option<Vec<Claim>> {
     };
     let is_reached = |voter| health.fault(leader, voter).is_none();
     let joins = |voter| is_reached(voter) && !hears_too_few(voter);
-    if !could_win(health, leader) || health.decide(leader, joins) {
+    // A leader may not need a voter to join: it keeps the acknowledgements from before a restart, and its voters may change.
+    if !could_win(health, leader) || health.decide(leader, joins) || is_undecided(health, leader) {
         return None;
     }
     let mut voters = health.voters(leader).into_iter();
