@@ -54,7 +54,8 @@ impl Trials {
     fn begin(&mut self) {
         self.world.observe(false);
         let mut untouched = SortedSet::new();
-        listen(&mut self.world.clone(), |news| {
+        // The untouched run is looked at more often, so that a brief sentence of its own does not pass for news in a trial.
+        listen(&mut self.world.clone(), STRIDE.fraction(1, 2), |news| {
             untouched.insert(news);
             true
         });
@@ -75,7 +76,7 @@ fn makes_news(world: &World, idea: &Suggestion, untouched: &SortedSet<(bool, Str
     }
     // A request shows in the logs, even if the state line mentions it only in passing.
     let mut is_new = ideas::first_request(world).as_ref() == Some(idea);
-    listen(&mut tried, |news| {
+    listen(&mut tried, STRIDE, |news| {
         is_new |= !untouched.contains(&news);
         !is_new
     });
@@ -84,11 +85,11 @@ fn makes_news(world: &World, idea: &Suggestion, untouched: &SortedSet<(bool, Str
 
 /// Lets time pass and hears what a screen would show, until `hear` has enough. The first sentence counts
 /// twice: that it has become the first is news, too.
-fn listen(world: &mut World, mut hear: impl FnMut((bool, String)) -> bool) {
+fn listen(world: &mut World, stride: Duration, mut hear: impl FnMut((bool, String)) -> bool) {
     let end = world.now() + SOON;
     while world.now() < end {
         let before = world.event();
-        world.run_until(world.now() + STRIDE);
+        world.run_until(world.now() + stride);
         if world.event() == before {
             continue;
         }
