@@ -89,7 +89,13 @@ fn strike_anew(trial: &mut Trial, dice: &mut Dice) -> Result<(), Failed> {
 }
 
 fn keep_leader(trial: &mut Trial, majority: &Majority) -> Result<(), Failed> {
-    insist(trial, STABLE, PATIENCE).map_err(|failed| failed.of(Demand::Leader))?;
+    let mut outcome = insist(trial, STABLE, PATIENCE);
+    // A leader serves no clients while it cannot commit, and it cannot commit while it walks back through a long log.
+    if outcome.is_err() && !trial.world.settings().raft.algorithm.fast_backtracking {
+        wait_for_backtracking(trial, &majority.sound);
+        outcome = insist(trial, STABLE, PATIENCE);
+    }
+    outcome.map_err(|failed| failed.of(Demand::Leader))?;
     wait_for_backtracking(trial, &majority.sound);
     Ok(())
 }
