@@ -133,6 +133,17 @@ fn a_cluster_that_recovers_slowly_for_a_good_reason_is_not_called_stuck() {
 }
 
 #[test]
+fn a_session_that_ends_during_four_refusals_is_excused() {
+    let options = Options {
+        protocol: Protocol::Zab,
+        ..Options::default()
+    };
+    let outcome = quorumscope_cli::fuzz::run_seed(1_643, &options);
+    assert_eq!(outcome.finding.map(|finding| finding.what), None);
+    assert_eq!(outcome.tally.excused, 1);
+}
+
+#[test]
 fn two_processes_of_one_session_may_give_their_requests_the_same_number() {
     let options = Options {
         protocol: Protocol::Zab,

@@ -48,6 +48,8 @@ pub enum Excuse {
     UnreportedPing,
     /// A client lost its session when its server failed, because it met a silent server before a sound one.
     SilentServers,
+    /// A client lost its session when its server failed, because many servers without a leader refused it in a row.
+    RefusingServers,
     /// A client lost its session or lease while a round trip took most of an election timeout.
     SlowLinks,
     /// An etcd client gave its lease up, because no leader had renewed the lease for its time to live.
@@ -97,6 +99,7 @@ impl fmt::Display for Excuse {
             Self::ShortSession => "a client's session was too short for the run's settings",
             Self::UnreportedPing => "a server failed before it reported its client's last ping",
             Self::SilentServers => "a client left a faulty server and then tried a silent one",
+            Self::RefusingServers => "a client left a faulty server and was refused by many others",
             Self::SilentWatch => "an idle client's watch stayed at a member without a leader",
             Self::SlowLinks => "slow links cost a client its session or lease",
             Self::LeaseNotRenewed => "no leader could renew a lease within its time to live",

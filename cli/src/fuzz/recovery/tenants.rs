@@ -24,6 +24,10 @@ const WRITER: char = 'W';
 /// So many silent handshakes can outlast even the full timeout that a new leader grants.
 const MANY_SILENT: usize = 3;
 
+/// A server without a leader sends its clients away after half of a default session, and each refusal by another server
+/// costs up to half a tick. So many refusals can use up the rest.
+const MANY_REFUSING: usize = 4;
+
 /// How long a client may take to move in. A client that takes longer is no tenant.
 const MOVING_IN: Duration = Duration::from_secs(2);
 
@@ -306,7 +310,7 @@ impl Tenants {
 
     /// Faults have just struck. A client leaves a faulty server after up to two thirds of its timeout. If it then meets a
     /// silent server before a sound one, the rest may not suffice, unless a new leader restarts the timer
-    /// (`tests/data/ensemble/holder-at-two-paused-followers.scope`).
+    /// (`tests/data/ensemble/holder-at-two-paused-followers.scope`). A long row of servers that refuse it does the same.
     pub(super) fn note_silent_servers(&mut self, world: &World, majority: &Majority) {
         for tenant in &mut self.0 {
             let client = ClientId::from_letter(tenant.client);
@@ -321,10 +325,14 @@ impl Tenants {
             let tried = servers.skip(node.process().server().position());
             let fails = |server: &ServerId| majority.faulty.contains(server) || is_silent(server);
             let failing = tried.take(world.nodes().len()).take_while(fails);
-            let silent = failing.skip(1).filter(is_silent).count();
+            let (silent, refusing): (Vec<_>, Vec<_>) = failing.skip(1).partition(is_silent);
             let leader_stays = leader_of(world).is_none_or(|leader| !is_silent(&leader));
-            if silent >= MANY_SILENT || silent > 0 && leader_stays {
+            if silent.len() >= MANY_SILENT || !silent.is_empty() && leader_stays {
                 tenant.excuse.get_or_insert(Excuse::SilentServers);
+            } else if refusing.len() >= MANY_REFUSING
+                && leader_of(world).is_some_and(|leader| majority.sound.contains(&leader))
+            {
+                tenant.excuse.get_or_insert(Excuse::RefusingServers);
             }
         }
     }
