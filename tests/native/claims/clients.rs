@@ -287,8 +287,21 @@ pub(super) fn expires(
         let members = now.world.configuration_of(leader).unwrap();
         members.contains(server)
     };
+    let has_majority = |leader| {
+        let follows = |voter| {
+            now.works(voter)
+                && now.reaches(leader, voter)
+                && now.outline(voter).leader == Some(leader)
+        };
+        now.works(leader)
+            && now
+                .world
+                .configuration_of(leader)
+                .unwrap()
+                .is_majority(follows)
+    };
     let is_foreign = |leader| {
-        let own = |other| has_member(other, client(now.world, id).server());
+        let own = |other| has_member(other, client(now.world, id).server()) && has_majority(other);
         !own(leader) && leaders(now.world).any(|other| own(other) && !has_member(leader, other))
     };
     let leader = leaders(now.world)

@@ -417,8 +417,10 @@ impl Experiment<'_> {
             })
         };
         // An observer that is to become a voter stalls ZooKeeper 3.8.0, too, until its leader is restarted.
-        let mut obstacles = cause.obstacles.iter();
-        let needs_restart = obstacles.all(|(.., obstacle)| *obstacle == Obstacle::Observer);
+        let needs_restart = cause.obstacles.iter().all(|&(leader, voter, _)| {
+            let replica = self.world.server(leader).and_then(Server::zab);
+            replica.is_some_and(|replica| replica.membership().active.is_observer(voter))
+        });
         let probe = |copy: &mut World| {
             if let Some(leader) = latest {
                 if needs_restart {
