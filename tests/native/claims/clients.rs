@@ -305,8 +305,8 @@ pub(super) fn expires(
         !own(leader) && leaders(now.world).any(|other| own(other) && !has_member(leader, other))
     };
     let leader = leaders(now.world)
-        .filter(|leader| deadline(now.world, *leader).is_some() && !is_foreign(*leader))
-        .max_by_key(|leader| now.outline(*leader).term)
+        .filter(|leader| deadline(now.world, *leader).is_some())
+        .max_by_key(|leader| (!is_foreign(*leader), now.outline(*leader).term))
         .ok_or("no leader times the session")?;
     let is_expired = |later: &World| {
         deadline(later, leader).is_none()
