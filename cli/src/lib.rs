@@ -13,9 +13,8 @@ mod commands;
 pub mod conform;
 mod course;
 pub mod document;
-pub mod fuzz;
+mod fuzz_report;
 mod grading;
-mod narration;
 mod output;
 mod raft_trace;
 mod run;
@@ -29,7 +28,7 @@ use quorumscope_core::time::Duration;
 use quorumscope_sample as sample;
 
 pub use grading::examination;
-pub use narration::Narration;
+pub use raft_trace::trace_seed;
 pub use run::{Finished, run_to_end};
 
 /// What a command found out.

@@ -36,7 +36,7 @@ fn run(operations: usize) -> f64 {
     script.push_str("until client A answered ok\n");
     let mut player = Player::open(&script).unwrap();
     let start = running();
-    quorumscope_cli::run_to_end(&mut player, None, |_| {});
+    player.run_to_end(None, |_| {});
     let seconds = running() - start;
     let (done, steps) = player.progress();
     assert!(done == steps && player.failures().is_empty());

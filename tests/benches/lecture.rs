@@ -123,7 +123,7 @@ fn seconds(
 ) -> f64 {
     let mut player = Player::open(&format!("protocol {protocol}\n{}", steps(size))).unwrap();
     let start = running();
-    quorumscope_cli::run_to_end(&mut player, None, |_| {});
+    player.run_to_end(None, |_| {});
     let seconds = running() - start;
     let (done, all) = player.progress();
     assert!(done == all && player.failures().is_empty(), "{protocol}");

@@ -21,7 +21,7 @@ fn run(protocol: &str, request: &str, count: usize) -> Duration {
     let requests = format!("{request}\nwait 100ms\n").repeat(count);
     let mut player = Player::open(&format!("protocol {protocol}\n{requests}")).unwrap();
     let start = Instant::now();
-    quorumscope_cli::run_to_end(&mut player, None, |_| {});
+    player.run_to_end(None, |_| {});
     let elapsed = start.elapsed();
     let (done, steps) = player.progress();
     assert!(done == steps && player.failures().is_empty(), "{protocol}");

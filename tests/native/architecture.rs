@@ -88,7 +88,13 @@ fn no_code_takes_one_protocol_to_be_the_opposite_of_another() {
         "raft().is_none()",
     ];
     assert_absent(
-        &["core/src", "core/nodes/src", "cli/src", "web/src"],
+        &[
+            "core/src",
+            "core/nodes/src",
+            "cli/src",
+            "cli/fuzz/src",
+            "web/src",
+        ],
         &[],
         &questions,
     );

@@ -1,8 +1,8 @@
 //! Random runs of Chord: they are clean and recover, and each rule that is off is found.
 
-use quorumscope_cli::fuzz::{Options, run_seed, run_seeds};
 use quorumscope_core::check::lost_without;
 use quorumscope_core::systems::System;
+use quorumscope_fuzz::{Options, run_seed, run_seeds};
 
 use crate::play::assert_passes;
 use crate::sample;

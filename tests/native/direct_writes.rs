@@ -1,12 +1,12 @@
 //! `request SERVER` makes one entry at once, sends it with the next heartbeat, and tells what has come of it.
 
-use quorumscope_cli::fuzz::{Options, record_seed};
 use quorumscope_core::history::{Follower, Player};
 use quorumscope_core::machine::Protocol;
 use quorumscope_core::script::Command;
 use quorumscope_core::systems::System;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{Effect, Episode, PathView, Scope, logs, sentence, suggestions_of};
+use quorumscope_fuzz::{Options, record_seed};
 
 use crate::play::{assert_passes, state_line};
 

@@ -9,7 +9,7 @@ use quorumscope_core::sim::InFlight;
 fn refused(script: &str, command: &str) -> (String, bool) {
     let script = format!("quorumscope 1\nservers 3\nseed 3\n{script}");
     let mut player = Player::open(&format!("{script}\npause\n")).unwrap();
-    quorumscope_cli::run_to_end(&mut player, None, |_| {});
+    player.run_to_end(None, |_| {});
     assert_eq!(player.failures(), [], "{script}");
     let before = player.world().digest();
     let error = player.run(command).expect_err(command).to_string();
@@ -166,7 +166,7 @@ fn an_unknown_rule_or_setting_or_value_is_refused_with_those_that_there_are() {
 fn a_priority_counts_and_outlives_a_crash() {
     let script = format!("quorumscope 1\nservers 3\nseed 3\n{LED}\npause\n");
     let mut player = Player::open(&script).unwrap();
-    quorumscope_cli::run_to_end(&mut player, None, |_| {});
+    player.run_to_end(None, |_| {});
     for command in ["priority S3 5", "crash S3", "restart S3"] {
         player.run(command).unwrap();
     }
@@ -181,7 +181,7 @@ fn refused_by_zab(script: &str) -> String {
         Ok(player) => player,
         Err(error) => return error.to_string(),
     };
-    quorumscope_cli::run_to_end(&mut player, None, |_| {});
+    player.run_to_end(None, |_| {});
     let failure = player.failures().first();
     failure.map_or_else(String::new, |failure| failure.what.clone())
 }
@@ -293,7 +293,7 @@ until message SNAP S3 -> S1 within 5s";
     // The state has come, and not that this is all.
     let script = format!("quorumscope 1\nprotocol zab\nservers 3\nseed 3\n{far_behind}\npause\n");
     let mut player = Player::open(&script).unwrap();
-    quorumscope_cli::run_to_end(&mut player, None, |_| {});
+    player.run_to_end(None, |_| {});
     let is_end = |it: &&InFlight| it.body.kind().name() == "NEWLEADER";
     let end = player.world().network().flying().find(is_end).unwrap().id;
     let broken = format!("hold {end}\nuntil znode /a on S1\nisolate S1");

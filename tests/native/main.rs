@@ -1,24 +1,19 @@
-//! Tests of the whole that need no set-up, in one program: linking one is faster than linking eight.
+//! The tests of the whole simulator that `cargo test` leaves to the gate, which links them to an optimized core.
 
 mod architecture;
-mod bare_replica;
 mod chord;
 mod chubby_sentences;
 mod chubby_silence;
 mod claims;
 mod client_cuts;
 mod clients_view;
-mod conform;
 mod cuts;
-mod digests;
 mod direct_writes;
 mod disasters;
 mod errors;
 mod etcd_edges;
 mod etcd_real;
 mod explanations;
-mod field;
-mod figure_2;
 mod forms;
 mod fuzz;
 mod given;
@@ -36,14 +31,11 @@ mod operators;
 mod outcomes;
 mod paxos_explore;
 mod paxos_fuzz;
-mod play;
 mod protocol_pages;
 mod readme;
 mod reasons;
 mod released;
 mod repairs;
-mod scenarios;
-mod sessions;
 mod situations;
 mod slow_servers;
 mod small_edges;
@@ -57,3 +49,4 @@ mod web_layers;
 mod wording;
 
 use quorumscope_sample as sample;
+use quorumscope_tests::play;

@@ -1,10 +1,10 @@
 //! Random runs of Chubby need every rule of Multi-Paxos.
 
-use quorumscope_cli::fuzz::{Options, run_seed};
 use quorumscope_core::check::lost_without;
 use quorumscope_core::machine::Protocol;
 use quorumscope_core::paxos::Rules;
 use quorumscope_core::systems::System;
+use quorumscope_fuzz::{Options, run_seed};
 
 /// A seed that shows each rule. Any change of timing moves these, so the search goes on from there.
 const SEEDS: [(&str, u64); 14] = [

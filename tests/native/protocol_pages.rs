@@ -72,6 +72,8 @@ fn every_name_in_snake_case_is_a_test_a_rule_or_an_invariant() {
     for folder in [
         "core/nodes/src",
         "cli/src",
+        "cli/fuzz/src",
+        "tests/headless",
         "tests/native",
         "tests/exhaustive",
         "tests/browser",
@@ -97,7 +99,7 @@ fn every_name_in_snake_case_is_a_test_a_rule_or_an_invariant() {
     }
 }
 
-/// `scenarios.rs` runs every scenario, and `cli/tests/tool/commands.rs` every case.
+/// `tests/headless/scenarios.rs` runs every scenario, and `cli/tests/tool/commands.rs` every case.
 #[test]
 fn every_script_and_file_that_is_named_exists() {
     let mut paths = Vec::new();

@@ -1,7 +1,6 @@
 //! Recordings across releases. See `tests/released/README.md`.
 
-use quorumscope_cli::{Finished, run_to_end};
-use quorumscope_core::history::{BEHAVIOUR, Player, RELEASE, Replay, release_of};
+use quorumscope_core::history::{BEHAVIOUR, Player, RELEASE, Replay, Stop, release_of};
 use quorumscope_core::script::{link, parse_duration};
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::digest_of;
@@ -14,7 +13,7 @@ use serde_json::json;
 fn replayed(script: &str) -> Player {
     let mut player = Player::open(script).unwrap();
     // A recording may end at or after a violation, and its digest is compared after that.
-    while run_to_end(&mut player, None, |_| {}) == Finished::Violated {}
+    while player.run_to_end(None, |_| {}) == Some(Stop::Violation) {}
     player
 }
 
@@ -44,7 +43,7 @@ fn a_link_whose_client_is_now_sent_away_runs_all_its_lines_and_says_so() {
 fn a_corrected_sample_runs_to_its_end_and_says_that_it_has_changed() {
     for name in CORRECTED {
         let mut player = Player::open(&read(&format!("{name}.scope"))).unwrap();
-        while run_to_end(&mut player, None, |_| {}) == Finished::Violated {}
+        while player.run_to_end(None, |_| {}) == Some(Stop::Violation) {}
         assert_eq!(player.now(), Time::from_micros(810_177), "{name}");
         assert_eq!((player.commands_done(), player.failures().len()), (3, 0));
         assert_eq!(player.replay(), Some(Replay::Changed), "{name}");
@@ -125,7 +124,7 @@ fn shared_questions_keep_their_words_their_instant_and_their_verdict() {
         player.advance(Duration::from_secs(10));
         assert_view(&name, &json!(player.whole_view()), &state["shown"]);
         assert!(player.answer(0), "{name}");
-        run_to_end(&mut player, None, |_| {});
+        player.run_to_end(None, |_| {});
         if !CORRECTED.contains(&name.as_str()) {
             assert_view(&name, &json!(player.whole_view()), &state["end"]);
             assert_eq!(player.replay(), Some(Replay::Same), "{name}");

@@ -1,7 +1,6 @@
 //! What `MapReduce`, the CDN, RPC, Chord and the quorum store say about silent servers, and that their state lines agree
 //! with what clients saw.
 
-use quorumscope_cli::run_to_end;
 use quorumscope_core::explain::Weight;
 use quorumscope_core::history::Player;
 use quorumscope_core::script::{Step, parse};
@@ -15,7 +14,7 @@ use crate::play::state_line;
 fn play(script: &str) -> Player {
     let text = format!("protocol {}\npause", script.replace("; ", "\n"));
     let mut player = Player::open(&text).unwrap();
-    run_to_end(&mut player, None, |_| {});
+    player.run_to_end(None, |_| {});
     assert!(player.failures().is_empty(), "{script}");
     player
 }

@@ -6,6 +6,7 @@
 #[cfg(feature = "browser")]
 pub mod browser;
 pub mod digests;
+pub mod play;
 pub mod released;
 pub mod scripts;
 pub mod search;

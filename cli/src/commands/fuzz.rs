@@ -10,13 +10,13 @@ use quorumscope_core::machine::Protocol;
 use quorumscope_core::raft::Variant;
 use quorumscope_core::script::Setting;
 use quorumscope_core::sim::Settings;
+use quorumscope_fuzz::{
+    Finding, Options, Outcome, Seeds, Share, pool, run_seed, script_of_seed, shows,
+};
 
 use super::link;
 use super::values::{duration, one_of, servers};
-use crate::fuzz::results::{Excused, Report};
-use crate::fuzz::trial::{run_seed, script_of_seed, shows};
-use crate::fuzz::{Finding, Options, Outcome, pool};
-use crate::fuzz::{Seeds, Share};
+use crate::fuzz_report::{Excused, Report};
 use crate::output::{Checkpoint, Kind};
 use crate::{Verdict, print_error, print_line};
 

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use super::fuzz::print;
 use crate::Verdict;
-use crate::fuzz::results::Report;
+use crate::fuzz_report::Report;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Merge {

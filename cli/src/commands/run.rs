@@ -2,14 +2,13 @@
 
 use std::path::PathBuf;
 
-use quorumscope_core::history::Player;
+use quorumscope_core::history::{Narration, Player};
 use quorumscope_core::ids::ClientId;
 use quorumscope_core::time::Time;
 use quorumscope_core::view::{Suggestion, state_of, suggestions_of};
 
 use super::script::ScriptArgs;
 use super::values::{client, time};
-use crate::narration::Narration;
 use crate::output::{Inputs, Kind, Output};
 use crate::run::{Finished, complaints, release_notice, run_to_end, undecided};
 use crate::source::Source;

@@ -14,8 +14,9 @@ use quorumscope_core::machine::{PeerMessage, Protocol};
 use quorumscope_core::raft::{self, CampaignFact, Index, MessageKind, RaftFact};
 use quorumscope_core::script::{Command, Header, execute};
 use quorumscope_core::sim::{Body, Fact, World, WorldFact};
-use quorumscope_core::time::Time;
+use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::zookeeper;
+use quorumscope_fuzz::{Options, record_for_trace};
 use quorumscope_trace::{MAX_BYTES, MAX_LINES, MAX_SERVERS};
 use serde_json::json;
 
@@ -27,13 +28,24 @@ type Replica = raft::Replica<zookeeper::Command>;
 const FIXED_VOTERS: &str = "a trace has fixed voters";
 
 /// Why the format cannot describe a run with this command, if it cannot.
-pub(crate) const fn objection(command: &Command) -> Option<&'static str> {
+const fn objection(command: &Command) -> Option<&'static str> {
     match command {
         Command::Add { .. } | Command::Reconfigure { .. } => Some(FIXED_VOTERS),
         Command::Wipe { .. } => Some("the servers of a trace keep their disks"),
         Command::Lie { .. } => Some("the servers of a trace do not lie"),
         _ => None,
     }
+}
+
+/// The trace of a random run. The error says why the format cannot describe a run with these options.
+///
+/// # Panics
+/// If a name in [`Options::off`] is no rule's.
+pub fn trace_seed(seed: u64, options: &Options) -> Result<String, String> {
+    let (recording, halt) = record_for_trace(seed, options, |command| objection(command).is_none());
+    // A run halts at a violation, which the messages may show only later.
+    let end = halt + Duration::from_millis(500);
+    write(&recording.header, &recording.commands, end)
 }
 
 /// The trace of a run up to `end`. The error says why the format cannot describe the run.

@@ -1,6 +1,5 @@
 //! `quorum-store`, `rpc`, `cdn` and `mapreduce` from outside: random runs, what their rules save, state lines, errors and their pages.
 
-use quorumscope_cli::fuzz::{Options, run_seed, run_seeds};
 use quorumscope_cli::{Finished, run_to_end};
 use quorumscope_core::check::{Monitor, lost_without};
 use quorumscope_core::history::Player;
@@ -12,6 +11,7 @@ use quorumscope_core::sim::World;
 use quorumscope_core::systems::System;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{acts_of, board_of, details_of, state_of, suggestions_of};
+use quorumscope_fuzz::{Options, run_seed, run_seeds};
 
 use crate::sample;
 

@@ -1,6 +1,7 @@
 //! The tool from outside. These tests are one program, so that Cargo links the core once and runs them side by side.
 
 mod commands;
+mod conform;
 mod course;
 mod files;
 mod first_attempts;

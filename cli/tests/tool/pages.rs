@@ -59,7 +59,6 @@ fn manual() -> Vec<String> {
 }
 
 #[test]
-#[ignore = "runs all figures of the manual: cargo xtask test --only native/others"]
 fn every_page_of_the_documentation_and_the_example_hold() {
     let pages = [
         manual(),
@@ -117,7 +116,6 @@ fn can_run(words: &[&str]) -> bool {
 /// Each page gets a folder outside the repository's sources, as a user of the installed tool has.
 #[cfg(unix)]
 #[test]
-#[ignore = "runs the commands of the whole manual: cargo xtask test --only native/others"]
 fn the_quick_commands_of_the_manual_work_as_typed() {
     let mut count = 0;
     for file in manual() {

@@ -225,7 +225,6 @@ fn scores(options: &str, hand_ins: &[Value]) -> Vec<String> {
 
 /// The link comes from a page that was built before any question of 0.1.2 was edited. Never make it anew.
 #[test]
-#[ignore = "runs all built-in questions: cargo xtask test --only native/others"]
 fn every_question_and_task_of_release_0_1_2_keeps_its_score() {
     let link = fs::read_to_string(path("tests/data/authors/all-questions/link.txt")).unwrap();
     let code = link.trim().split_once('=').unwrap().1;

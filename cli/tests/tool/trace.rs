@@ -6,9 +6,10 @@ use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use quorumscope_cli::fuzz::{Options, trace_seed};
+use quorumscope_cli::trace_seed;
 use quorumscope_core::raft::Rules;
 use quorumscope_core::time::Duration;
+use quorumscope_fuzz::Options;
 use quorumscope_trace::{Body, EventKind, Report, Role, check, read};
 use serde_json::{Value, json};
 

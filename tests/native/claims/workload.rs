@@ -1,12 +1,12 @@
 //! The runs whose claims are tried.
 
-use quorumscope_cli::fuzz::{Options, record_seed};
 use quorumscope_core::history::{Recording, Timed};
 use quorumscope_core::machine::Protocol;
 use quorumscope_core::random::{Bits, Random, Stream};
 use quorumscope_core::script::{Names, execute, parse, parse_command_with};
 use quorumscope_core::sim::World;
 use quorumscope_core::time::Duration;
+use quorumscope_fuzz::{Options, record_seed};
 
 /// `S?` is any server and `C?` any client. `S!` is one server throughout an act.
 const ACTS: &[&str] = &[

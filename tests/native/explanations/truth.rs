@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use quorumscope_cli::run_to_end;
 use quorumscope_core::history::Player;
 use quorumscope_core::ids::{Endpoint, ServerId, Zxid};
 use quorumscope_core::raft::{Content, Index};
@@ -12,7 +11,7 @@ use quorumscope_core::zookeeper::{Data, Request, Service, Txn, Update};
 
 pub(super) fn run(script: &str) -> Player {
     let mut player = Player::open(script).unwrap_or_else(|errors| panic!("{script}\n{errors:?}"));
-    run_to_end(&mut player, None, |_| {});
+    player.run_to_end(None, |_| {});
     player
 }
 

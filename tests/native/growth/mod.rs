@@ -2,8 +2,7 @@
 
 mod bursts;
 
-use quorumscope_cli::{Narration, run_to_end};
-use quorumscope_core::history::Player;
+use quorumscope_core::history::{Narration, Player};
 use quorumscope_core::sim::log_lookups;
 use quorumscope_core::view::{Scope, state_of};
 
@@ -42,7 +41,7 @@ fn work(start: &Player, requests: usize, after: &str) -> [u64; 3] {
             draw(&player);
         }
         let mut narration = Narration::new();
-        run_to_end(&mut player, None, |player| drop(narration.go_on(player)));
+        player.run_to_end(None, |player| drop(narration.go_on(player)));
     })
 }
 

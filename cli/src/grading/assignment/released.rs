@@ -140,11 +140,12 @@ mod tests {
 
     #[test]
     fn the_archive_of_a_links_own_release_comes_before_the_others() {
-        let first = [11, 12, 13, 14, 15, 16, 17].map(|behaviour| ranked(Some(behaviour))[0].name);
+        let first =
+            [11, 12, 13, 14, 15, 16, 17, 18].map(|behaviour| ranked(Some(behaviour))[0].name);
         assert_eq!(
             first,
             [
-                "0.1.2", "0.1.3", "0.1.4", "0.1.5", "0.1.6", "0.1.7", "0.1.8"
+                "0.1.2", "0.1.3", "0.1.4", "0.1.5", "0.1.6", "0.1.7", "0.1.8", "0.1.9"
             ]
         );
     }

@@ -261,7 +261,7 @@ const CONCERNS_MEMBERSHIP: [&str; 5] = [
 
 /// Rules that no state shows to be missed: only what a client was told does. Nobody reads
 /// linearizably in these runs; `linearizable_reads` goes red without each of them in the fuzzed runs
-/// of `tests/native/fuzz.rs`, and in those of `raft::chaos` a read is answered wrongly.
+/// of `tests/headless/fuzz.rs`, and in those of `raft::chaos` a read is answered wrongly.
 const SEEN_IN_ANSWERS: [&str; 5] = [
     "read_after_own_term_commit",
     "read_fresh_acks",
