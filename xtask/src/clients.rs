@@ -1,5 +1,6 @@
 //! Real programs for the tests: kazoo from `PyPI`, and ZooKeeper, its Java clients and etcd from Debian.
 
+use crate::test::native::OPTIMIZED;
 use crate::{apt, hosts};
 use anyhow::{Context, Result};
 use std::env::consts::EXE_SUFFIX;
@@ -58,7 +59,7 @@ fn install_missing(files: &[(&str, &str)]) -> Result<()> {
 pub(crate) fn run_scripts(prefix: &str, mut line: impl FnMut(&str)) -> Result<()> {
     let python = install_python()?.to_string_lossy().into_owned();
     // Naming a test keeps the features of the other steps, so that nothing is compiled again.
-    let mut cargo = command("cargo", &["build", "--locked", "--quiet"]);
+    let mut cargo = command("cargo", &["build", "--locked", "--quiet", OPTIMIZED]);
     run(cargo
         .args(EVERYTHING)
         .args(["--bin", "quorumscope", "--test", "tool"]))?;

@@ -34,7 +34,7 @@ cargo xtask package             build the page, and pack it: an archive for any 
                                 and the program quorumscope with the page inside
 cargo xtask program [--quick]   pack only the program, with the published page; --quick: a debug build around dist/
                                 --target TRIPLE: for another system than this one
-cargo xtask test [--all]        run the checks: format scripts lint native kazoo page browser
+cargo xtask test [--all]        run the checks: format scripts lint native kazoo page browser faults claims
                                 --all: also the slow ones: controller package published doc etcd ensemble java go wasm windows hosts
                                 install searches
                                 --resume: leave out the steps that have passed since a file last changed

@@ -6,6 +6,7 @@ use std::io::Write;
 use std::path::PathBuf;
 use std::process::Command;
 
+use crate::test::native::{EVERY_PROGRAM, WITHOUT_PAGE};
 use anyhow::{Context, Result, bail, ensure};
 use xtask::shell::{command, find, read, run, target};
 
@@ -16,14 +17,6 @@ pub(crate) const SIZE: usize = 120;
 
 /// The modules of the nodes whose mutants are drawn. `.cargo/mutants.toml` excludes the code that decides nothing.
 const MODULES: [&str; 3] = ["raft", "zab", "zookeeper"];
-
-/// The packages whose tests join the nodes' for a mutant that its module's unit tests miss.
-const PACKAGES: [&str; 4] = [
-    "quorumscope",
-    "quorumscope-core",
-    "quorumscope-gateway",
-    "quorumscope-tests",
-];
 
 /// The tests that compare with a stored digest or text, or that expect a violation at a known seed. Their failure shows
 /// only that something has changed.
@@ -62,16 +55,18 @@ pub(crate) fn measure(seed: u64, size: usize) -> Result<()> {
         let folder = format!("core/nodes/src/{module}/");
         if drawn.iter().any(|mutant| mutant.starts_with(&folder)) {
             let filter = format!("{module}::");
-            test(&[module], 60, &["--lib".to_owned()], &filter)?;
+            test(&[module], 60, &["--lib"], &filter)?;
             unviable += outcome("unviable")?.len();
             // A test that hangs has caught its mutant, but the tool would try that mutant again.
             skip(&outcome("timeout")?.join("\n"))?;
         }
     }
     // With `--test-package`, the unmutated run would omit these packages, and their failing tests would catch every mutant.
-    let packages = PACKAGES.map(|package| format!("--package={package}"));
-    test(&MODULES, 600, &packages, "")?;
-    unviable += outcome("unviable")?.len();
+    for targets in EVERY_PROGRAM {
+        test(&MODULES, 600, &[&WITHOUT_PAGE, targets].concat(), "")?;
+        unviable += outcome("unviable")?.len();
+        skip(&outcome("timeout")?.join("\n"))?;
+    }
 
     let survivors = outcome("missed")?;
     let viable = drawn.len() - unviable;
@@ -107,7 +102,7 @@ fn skip(mutants: &str) -> Result<()> {
 }
 
 /// Tests the mutants of these modules that no earlier call has caught. `targets` and `filter` choose the tests.
-fn test(modules: &[&str], timeout_seconds: u32, targets: &[String], filter: &str) -> Result<()> {
+fn test(modules: &[&str], timeout_seconds: u32, targets: &[&str], filter: &str) -> Result<()> {
     let mut cargo = cargo_mutants(modules);
     // In a copy of the source, each call would begin with a complete optimized build.
     cargo.args(["--iterate", "--in-place", "--output"]);

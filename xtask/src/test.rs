@@ -1,5 +1,6 @@
 //! Every check, in the order in which a mistake shows soonest.
 
+pub(crate) mod native;
 mod progress;
 mod report;
 mod searches;
@@ -14,7 +15,7 @@ use std::process::Command;
 use std::thread;
 use std::time::Instant;
 use xtask::processor;
-use xtask::shell::{EVERYTHING, FEATURES, command, find, read, root, run, run_and_read, target};
+use xtask::shell::{FEATURES, command, find, read, root, run, run_and_read, target};
 use xtask::tools::{self, WASM_TARGET};
 
 /// One part of the checks.
@@ -30,8 +31,6 @@ struct Step {
 #[derive(Clone, Copy)]
 enum Check {
     Call(fn(&mut Tests) -> Result<()>),
-    /// `cargo test`, which compiles the later steps' tests while its own run.
-    Native,
     Search(Search),
 }
 
@@ -50,7 +49,7 @@ enum Tier {
     Slow,
 }
 
-const STEPS: [Step; 22] = [
+const STEPS: [Step; 24] = [
     Step {
         name: "format",
         holds: "rustfmt has nothing to change",
@@ -73,13 +72,19 @@ const STEPS: [Step; 22] = [
         name: "native",
         holds: "`cargo test` passes, as the README has it",
         tier: Tier::Always,
-        check: Check::Native,
+        check: Check::Call(native::core),
+    },
+    Step {
+        name: "native/tool",
+        holds: "the tool passes its tests, with the course, the manual and the samples of earlier releases",
+        tier: Tier::Always,
+        check: Check::Call(native::tool),
     },
     Step {
         name: "native/others",
-        holds: "the native tests that `cargo test` leaves out: the page's logic, pictures, sites, the manual and these tasks",
+        holds: "the other native tests pass: the whole simulator, the page's logic, the gateway, traces, pictures, sites and these tasks",
         tier: Tier::Always,
-        check: Check::Call(other_native_tests),
+        check: Check::Call(native::others),
     },
     Step {
         name: "kazoo",
@@ -101,9 +106,15 @@ const STEPS: [Step; 22] = [
     },
     Step {
         name: "faults",
-        holds: "1,000 random runs each of Raft and Zab, and the whole table of situations, in a release build",
+        holds: "1,000 random runs each of Raft and Zab, and the whole table of situations",
         tier: Tier::Always,
-        check: Check::Call(searches::faults),
+        check: Check::Call(native::faults),
+    },
+    Step {
+        name: "claims",
+        holds: "the state line is true in 100 seeds each of Raft, Zab and etcd",
+        tier: Tier::Always,
+        check: Check::Call(native::claims),
     },
     Step {
         name: "controller",
@@ -130,7 +141,7 @@ const STEPS: [Step; 22] = [
     },
     Step {
         name: "doc",
-        holds: "the documentation builds without a warning, and its examples pass",
+        holds: "the documentation builds without a warning",
         tier: Tier::Slow,
         check: Check::Call(doc),
     },
@@ -141,10 +152,8 @@ const STEPS: [Step; 22] = [
         check: Check::Call(|tests| {
             clients::install_etcd()?;
             // One cluster at a time, so that no two are given the same free port.
-            let mut cargo = command("cargo", &["test", "--locked", "--test=native"]);
-            cargo
-                .args(EVERYTHING)
-                .args(["--", "--ignored", REAL_ETCD, "--test-threads=1"]);
+            let mut cargo = native::optimized_test(&["--test=native"]);
+            cargo.args(["--", "--ignored", REAL_ETCD, "--test-threads=1"]);
             run_and_read(&mut cargo, |line| tests.read(line))
         }),
     },
@@ -195,7 +204,7 @@ const STEPS: [Step; 22] = [
     },
     Step {
         name: "searches/seeds",
-        holds: "the tests of `cargo test` pass at their full sizes, in a release build",
+        holds: "the native tests of the simulator and the tool pass at their full sizes, in a release build",
         tier: Tier::Slow,
         check: Check::Call(searches::all_seeds),
     },
@@ -264,11 +273,11 @@ pub(crate) fn run_steps(all: bool, only: &[String], resume: bool) -> Result<()> 
     // The page keeps only one core busy, so it is built beside the steps before it. The target is installed first,
     // because two steps must not install it at once.
     let page = named("page").filter(|_| tools::install_target().is_ok());
-    let beside = |step: Step| (step.name, thread::spawn(move || step.run(&[], &[])));
+    let beside = |step: Step| (step.name, thread::spawn(move || step.run(&[])));
     let mut started: Vec<_> = page.map(beside).into_iter().collect();
     let mut outcomes = Vec::new();
     for step in &steps {
-        // kazoo's tests mostly sleep. They cannot start earlier, because `native` builds the tool with other features.
+        // kazoo's tests mostly sleep. They cannot start earlier, because `native/tool` builds the tool with other features.
         if step.name == "native/others" {
             started.extend(named("kazoo").map(beside));
         }
@@ -277,7 +286,7 @@ pub(crate) fn run_steps(all: bool, only: &[String], resume: bool) -> Result<()> 
             .next();
         let outcome = match early {
             Some((_, thread)) => thread.join().expect("a step returns its errors"),
-            None => step.run(&outcomes, &steps),
+            None => step.run(&outcomes),
         };
         progress.record(step.name, outcome.passed)?;
         outcomes.push(outcome);
@@ -294,7 +303,7 @@ impl Step {
         PAGES.contains(&(self.name, other))
     }
 
-    fn run(&self, earlier: &[Outcome], chosen: &[Self]) -> Outcome {
+    fn run(&self, earlier: &[Outcome]) -> Outcome {
         println!("\n== {}: {}", self.name, self.holds);
         let mut tests = Tests::default();
         let start = Instant::now();
@@ -304,7 +313,6 @@ impl Step {
         let (result, processor_time) = processor::measure(|| match self.check {
             _ if lacks_page => Err(anyhow!("the page for these tests was not built")),
             Check::Call(check) => check(&mut tests),
-            Check::Native => native(chosen, &mut tests),
             Check::Search(search) => search.run(&mut tests),
         });
         if let Err(error) = &result {
@@ -329,18 +337,14 @@ fn format(_: &mut Tests) -> Result<()> {
 }
 
 /// The features of benchmarks, of the second model checker and of release builds, which the linter must see.
-const RARE_FEATURES: &str =
-    "quorumscope-tests/benches,quorumscope-tests/cross-check,xtask-page/zopfli";
-
-/// Selects the exhaustive searches of Raft and Zab.
-const EXPLORERS: &str = "--test=*explore";
+const RARE_FEATURES: &str = "quorumscope-tests/benches,quorumscope-tests/cross-check,quorumscope-trace/raft-crate,xtask-page/zopfli";
 
 /// Runs a task of Cargo on every native target.
 fn on_native_targets(task: &str, options: &[&str]) -> Result<()> {
     // `--all-targets` leaves out the test programs that run only on demand.
-    for targets in [&["--all-targets"][..], &["--test=browser", EXPLORERS]] {
+    for targets in ["--all-targets", "--test=*"] {
         let mut cargo = command("cargo", &[task, "--locked", "--features", FEATURES]);
-        run(cargo.arg("--workspace").args(targets).args(options))?;
+        run(cargo.arg("--workspace").arg(targets).args(options))?;
     }
     Ok(())
 }
@@ -355,86 +359,10 @@ fn lint(_: &mut Tests) -> Result<()> {
         .args(["--lib", "--test=*", "--", "-Dwarnings"]))
 }
 
-fn doc(tests: &mut Tests) -> Result<()> {
+fn doc(_: &mut Tests) -> Result<()> {
     let mut cargo = command("cargo", &["doc", "--locked", "--no-deps", "--workspace"]);
     cargo.args(["--features", FEATURES]);
-    run(cargo.env("RUSTDOCFLAGS", "-D warnings"))?;
-    // `cargo test` leaves out the examples that need a feature.
-    cargo_test(&[&EVERYTHING[..], &["--doc"]].concat(), tests)
-}
-
-fn cargo_test(options: &[&str], tests: &mut Tests) -> Result<()> {
-    let mut cargo = command("cargo", &["test", "--locked", "--no-fail-fast"]);
-    run_and_read(cargo.args(options), |line| tests.read(line))
-}
-
-/// Cargo runs test programs one after the other, and each leaves a core idle at its end. Large crates compile on one
-/// core, too. So the tests of the later steps are compiled meanwhile.
-fn native(chosen: &[Step], tests: &mut Tests) -> Result<()> {
-    // Neither build replaces the tool, which the running tests call.
-    let later = [
-        ("native/others", &WITHOUT_DEFAULT_MEMBERS[..]),
-        ("browser", &["--test=browser"]),
-    ];
-    let later = later.into_iter();
-    let mut later: Vec<_> = later
-        .filter(|(name, _)| chosen.iter().any(|step| step.name == *name))
-        .collect();
-    let mut cargo = command("cargo", &["test", "--locked", "--no-fail-fast"]);
-    run_and_read(&mut cargo, |line| {
-        tests.read(line);
-        // The first line comes from a test program, so Cargo has released its build folder.
-        if !later.is_empty() {
-            let selections = std::mem::take(&mut later);
-            // The later steps wait for Cargo's lock, and report what does not compile.
-            thread::spawn(move || {
-                for (name, selection) in selections {
-                    let mut cargo = command("cargo", &["test", "--locked", "--no-run"]);
-                    cargo.args(EVERYTHING).args(selection);
-                    if let (_, Some(time)) = processor::measure(|| read(&mut cargo)) {
-                        let seconds = time.as_secs_f64();
-                        println!(
-                            "== compiling {name} in advance: {seconds:.1} s of processor time"
-                        );
-                    }
-                }
-            });
-        }
-    })
-}
-
-/// Takes the workspace's default members, which `cargo test` has tested, out of a selection.
-const WITHOUT_DEFAULT_MEMBERS: [&str; 6] = [
-    "--exclude=quorumscope",
-    "--exclude=quorumscope-core",
-    "--exclude=quorumscope-gateway",
-    "--exclude=quorumscope-nodes",
-    "--exclude=quorumscope-tests",
-    "--exclude=quorumscope-trace",
-];
-
-/// Selects more of the tool's tests, by parts of their names. The first three parts name the tests that use the feature
-/// `picture`. The others name the tests that `cargo test` ignores, because they are slow and have no small size.
-const OTHER_TOOL_TESTS: [&str; 9] = [
-    "--test=tool",
-    "--",
-    "--include-ignored",
-    "picture",
-    "slides",
-    "a_site_has_the_lecturers_chapters",
-    "every_question",
-    "every_page_of_the_documentation",
-    "the_quick_commands_of_the_manual",
-];
-
-fn other_native_tests(tests: &mut Tests) -> Result<()> {
-    let selections = [
-        [&EVERYTHING[..], &WITHOUT_DEFAULT_MEMBERS].concat(),
-        [&EVERYTHING[..], &OTHER_TOOL_TESTS].concat(),
-        build::PAGE.to_vec(),
-    ];
-    let results = selections.map(|selection| cargo_test(&selection, tests));
-    results.into_iter().collect()
+    run(cargo.env("RUSTDOCFLAGS", "-D warnings"))
 }
 
 /// The variable that makes the slowest tests try all their cases instead of a sample.
@@ -453,6 +381,7 @@ fn ensemble(tests: &mut Tests) -> Result<()> {
     );
     clients::install_ensemble()?;
     let mut cargo = command("cargo", &["test", "--locked", "--test=ensemble"]);
+    cargo.arg("--features=quorumscope-tests/tool");
     cargo.args(["--", "--ignored", REAL_ENSEMBLE, "--nocapture"]);
     run_and_read(&mut cargo, |line| tests.read(line))
 }
@@ -529,9 +458,8 @@ fn in_hosts(tests: &mut Tests) -> Result<()> {
 
 /// The command for the browser tests, built with more `features`. Further arguments choose among the tests.
 fn browser_tests(features: &[&str]) -> Result<Command> {
-    let mut cargo = command("cargo", &["test", "--locked"]);
+    let mut cargo = native::optimized_test(features);
     cargo.env("CHROMEDRIVER", browser::install()?);
-    cargo.args(EVERYTHING).args(features);
     // Two browsers at a time: more of them starve each other where there is no graphics card.
     cargo.args(["--test", "browser", "--", "--test-threads=2"]);
     Ok(cargo)
@@ -553,7 +481,7 @@ mod tests {
     fn slow_steps_run_with_all_or_by_name() {
         assert_eq!(
             names(false, &[]).join(" "),
-            "format scripts lint native native/others kazoo page browser faults"
+            "format scripts lint native native/tool native/others kazoo page browser faults claims"
         );
         assert_eq!(
             names(false, &["hosts", "lint"]),

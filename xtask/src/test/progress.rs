@@ -62,8 +62,8 @@ fn may_read(step: &str, file: &str) -> bool {
     let path = Path::new(file);
     let is_style = file.starts_with("static/") && path.extension().is_some_and(|end| end == "css");
     match step {
-        // These run the tests of the default members, which check the manual, the course, and the code of `web` and of the
-        // browser tests. The only native crate that draws with the style sheets is not among them.
+        // The tests of these steps check the manual, the course, and the code of `web` and of the browser tests. The only
+        // native crate that draws with the style sheets is not among them.
         "native" | "searches/seeds" | "searches/rest" => !is_style,
         // These drive the core or the tool. They read no page, but the tool embeds some of the page's scripts.
         "kazoo" | "java" | "etcd" | "ensemble" | "go" => {
@@ -171,6 +171,7 @@ mod tests {
             "core/",
             "cli/",
             "trace/",
+            "tests/headless/",
             "tests/native/",
             "tests/ensemble/",
             "tests/exhaustive/",
