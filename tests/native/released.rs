@@ -1,12 +1,14 @@
 //! Recordings across releases. See `tests/released/README.md`.
 
+use std::path::Path;
+
 use quorumscope_core::history::{BEHAVIOUR, Player, RELEASE, Replay, Stop, release_of};
 use quorumscope_core::script::{link, parse_duration};
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::digest_of;
 use quorumscope_tests::released::{
-    CORRECTED, SENT_AWAY, assert_state, assert_view, links, questions, read, read_json,
-    release_folder, runs, scripts,
+    CORRECTED, RELEASES, Release, SENT_AWAY, assert_state, assert_view, read, read_json, root,
+    samples,
 };
 use serde_json::json;
 
@@ -28,6 +30,34 @@ fn as_released(name: &str, script: String) -> String {
     script.replacen("\nservers ", header, 1)
 }
 
+/// How many files lie at a path or below it.
+fn file_count(path: &Path) -> usize {
+    quorumscope_folder::read_dir(path).map_or(1, |entries| {
+        entries
+            .map(|entry| file_count(&entry.unwrap().path()))
+            .sum()
+    })
+}
+
+#[test]
+fn each_release_has_a_row_and_all_its_samples() {
+    for entry in quorumscope_folder::read_dir(root()).unwrap() {
+        let name = entry.unwrap().file_name().into_string().unwrap();
+        // The tool's tests of files open the few scripts of 709ade7.
+        let needs_row = !["README.md", "709ade7"].contains(&name.as_str());
+        let has_row = RELEASES.iter().any(|release| release.folder == name);
+        assert_eq!(has_row, needs_row, "{name}");
+    }
+    for release in RELEASES {
+        assert_eq!(
+            file_count(&release.path()),
+            release.file_count,
+            "{}",
+            release.folder
+        );
+    }
+}
+
 #[test]
 fn a_link_whose_client_is_now_sent_away_runs_all_its_lines_and_says_so() {
     let script = read(&format!("{}.scope", SENT_AWAY[0]));
@@ -42,8 +72,7 @@ fn a_link_whose_client_is_now_sent_away_runs_all_its_lines_and_says_so() {
 #[test]
 fn a_corrected_sample_runs_to_its_end_and_says_that_it_has_changed() {
     for name in CORRECTED {
-        let mut player = Player::open(&read(&format!("{name}.scope"))).unwrap();
-        while player.run_to_end(None, |_| {}) == Some(Stop::Violation) {}
+        let player = replayed(&read(&format!("{name}.scope")));
         assert_eq!(player.now(), Time::from_micros(810_177), "{name}");
         assert_eq!((player.commands_done(), player.failures().len()), (3, 0));
         assert_eq!(player.replay(), Some(Replay::Changed), "{name}");
@@ -56,7 +85,7 @@ fn a_corrected_sample_runs_to_its_end_and_says_that_it_has_changed() {
 
 #[test]
 fn released_links_replay_to_their_state() {
-    for name in links() {
+    for name in samples(&["links"], ".url") {
         let url = read(&format!("{name}.url"));
         let mut parts = url.trim().split_once("#run=").unwrap().1.split("&at=");
         let script = link::decode(parts.next().unwrap()).unwrap();
@@ -65,7 +94,7 @@ fn released_links_replay_to_their_state() {
             continue;
         }
         let mut player = replayed(&as_released(&name, script));
-        let expected = match release_folder(&name) {
+        let expected = match Release::of(&name).folder {
             "ac2cf1b" => (Some(Replay::Unverified), true),
             _ => (Some(Replay::Same), false),
         };
@@ -80,25 +109,34 @@ fn released_links_replay_to_their_state() {
 
 #[test]
 fn saved_runs_and_their_stored_branches_replay_to_their_end() {
-    for run in runs() {
-        let release = release_folder(&run);
-        let storage = read_json(&format!("{release}/browser/localStorage-runs.json"));
+    for run in samples(&["runs"], ".scope") {
+        let release = Release::of(&run);
+        let storage = release.read_json("browser/localStorage-runs.json");
         let state = read_json(&format!("{run}.state.json"));
         let view = replayed(&read(&format!("{run}.scope"))).whole_view();
         assert_view(&run, &serde_json::to_value(view).unwrap(), &state["end"]);
 
         let key = format!("quorumscope.run:{}", state["id"].as_str().unwrap());
         let record: serde_json::Value = storage[key].as_str().unwrap().parse().unwrap();
-        for branch in record["run"]["branches"].as_array().unwrap() {
+        let branches = record["run"]["branches"].as_array().unwrap();
+        for branch in branches {
             let replay = replayed(branch["script"].as_str().unwrap()).replay();
             assert_eq!(replay, Some(Replay::Same), "{run}: {}", branch["name"]);
+        }
+        if let Some(lectures) = state["lectures"].as_array() {
+            assert_eq!(branches.len(), lectures.len(), "{run}");
+            for (branch, steps) in branches.iter().zip(lectures) {
+                let lecture = steps.as_str().unwrap().replace(".steps.json", ".scope");
+                let deck = branch["deck"].as_str().unwrap();
+                assert!(release.read(&lecture).contains(deck), "{lecture}");
+            }
         }
     }
 }
 
 #[test]
 fn released_scripts_end_in_their_state() {
-    for name in scripts() {
+    for name in samples(&["scripts", "serve"], ".state.json") {
         let script = read(&format!("{name}.scope"));
         // As in `quorumscope run`, time stops after the last line of a script that has no `end`.
         let stop = if script.contains("\nend ") {
@@ -118,7 +156,7 @@ fn released_scripts_end_in_their_state() {
 
 #[test]
 fn shared_questions_keep_their_words_their_instant_and_their_verdict() {
-    for name in questions() {
+    for name in samples(&["questions"], ".url") {
         let state = read_json(&format!("{name}.state.json"));
         let mut player = Player::open(&read(&format!("{name}.scope"))).unwrap();
         player.advance(Duration::from_secs(10));
@@ -146,7 +184,8 @@ fn shared_questions_keep_their_words_their_instant_and_their_verdict() {
 fn the_digest_of_recordings_is_frozen() {
     let digest =
         |name: &String| digest_of(replayed(&read(&format!("{name}.scope"))).world()).to_string();
-    let digests: Vec<_> = links().iter().take(10).map(digest).collect();
+    let links = samples(&["links"], ".url");
+    let digests: Vec<_> = links.iter().take(10).map(digest).collect();
     assert_eq!(
         digests,
         [

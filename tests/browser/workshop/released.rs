@@ -4,7 +4,7 @@ use quorumscope_tests::released::read;
 
 use super::Workshop;
 use crate::page::{Page, view};
-use crate::releases::released::Course;
+use crate::releases::homework::Course;
 
 #[track_caller]
 fn assert_editor_holds(workshop: &Workshop<'_>, program: &str) {
@@ -18,7 +18,7 @@ fn assert_editor_holds(workshop: &Workshop<'_>, program: &str) {
 
 #[test]
 fn released_drafts_and_links_open_and_get_their_verdicts() {
-    let bakery = Course::build("f1b7b890", "bakery");
+    let bakery = Course::build("f1b7b890");
     bakery.open_with("workshop", "Oven.html");
     let workshop = Workshop::of(&bakery.browser, "loaves");
     assert_editor_holds(&workshop, "right");

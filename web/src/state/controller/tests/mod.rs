@@ -38,6 +38,7 @@ mod present;
 mod raft;
 mod random_actions;
 mod recipes;
+mod released;
 mod request;
 mod ring;
 mod runs;

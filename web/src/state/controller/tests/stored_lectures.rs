@@ -1,12 +1,8 @@
 //! Stored lectures keep their words and their skipped steps, although the automatic steps have changed since.
 
 use quorumscope_core::time::Time;
-use quorumscope_tests::released::{read, read_json};
 
 use super::lecture_steps::{presented, steps_of};
-use super::page::Page;
-use super::present::HEADLINE;
-use crate::state::lecture::Wish;
 
 /// Runs, each with the microseconds at which release 0.1.8 ended its steps.
 const RUNS: [(&str, &[u64]); 4] = [
@@ -55,25 +51,5 @@ fn a_lecture_that_words_or_skips_each_step_of_0_1_8_has_exactly_its_own_steps() 
             expected.collect::<Vec<_>>(),
             "{run}"
         );
-    }
-}
-
-#[test]
-fn the_released_lectures_have_their_steps_and_their_words() {
-    for name in ["01-own-run", "02-scenario", "03-disaster"] {
-        let lecture = format!("4cd22f5d/lectures/{name}");
-        let link = read(&format!("{lecture}.url"));
-        let mut page = Page::at(&link.trim()[link.find('#').unwrap()..]);
-        page.wish(Wish::Open);
-        let stored = read_json(&format!("{lecture}.steps.json"));
-        let steps = stored["steps"].as_array().unwrap();
-        for (number, step) in (1..).zip(steps) {
-            assert_eq!(page.text(".place"), format!("{number} of {}", steps.len()));
-            if step["is_authors"] == true {
-                assert_eq!(page.view()["time"].as_f64(), step["shown"]["time"].as_f64());
-                assert_eq!(page.texts(HEADLINE).concat(), step["headline"], "{name}");
-            }
-            page.skip();
-        }
     }
 }
