@@ -1,6 +1,7 @@
 //! Which chapters a course has.
 
 mod files;
+mod private;
 mod withheld;
 
 use std::path::{Path, PathBuf};
@@ -9,10 +10,11 @@ use anyhow::{Context, Result, bail, ensure};
 
 use crate::assignment::{Assignment, SECOND_EXAMINATION};
 use crate::chapter::{self, Head};
+use crate::exclusions::Exclusions;
 use crate::folder::{Folder, markdown_stem};
 use crate::syntax::front_matter::Field;
 use crate::syntax::passage::Passage;
-use crate::{mkdocs, notes, order};
+use crate::{notes, order};
 pub use withheld::Withheld;
 
 /// The optional file with the course's title and introduction.
@@ -45,6 +47,8 @@ pub struct Source {
     pub warnings: Vec<String>,
     /// Its file, from the course's folder.
     pub(crate) path: String,
+    /// The clause that says why its author keeps it private: it is a draft, or a generator's settings exclude it.
+    pub(crate) exclusion: Option<String>,
     /// The address that earlier releases gave it, which begins with `.` or `_`.
     pub(crate) former_name: Option<String>,
     /// The address of a copy of its page.
@@ -87,6 +91,12 @@ impl Source {
         format!("{}:{}: {what}", self.file.display(), self.place(at).0)
     }
 
+    /// The remark that says why it gets no page.
+    fn without_page(&self, why: &str) -> String {
+        let file = self.file.display();
+        format!("{file}: note: this chapter gets no page, because {why}")
+    }
+
     /// The files of a site that hold its text.
     pub fn pages(&self) -> impl Iterator<Item = String> {
         let names = std::iter::once(&self.name).chain(&self.second_name);
@@ -109,17 +119,6 @@ impl Source {
     fn has_whole_head(&self) -> bool {
         chapter::read(&self.text).0.is_ok()
     }
-
-    /// The byte of the field that marks it as a draft for Quarto, Jekyll or Obsidian.
-    fn draft_mark(&self) -> Option<usize> {
-        let mark = chapter::fields(&self.text).into_iter().find(|field| {
-            matches!(
-                (&*field.name, &*field.text().to_lowercase()),
-                ("draft", "true" | "yes") | ("published" | "publish", "false" | "no")
-            )
-        });
-        mark.map(|field| field.at)
-    }
 }
 
 /// The chapters of a course.
@@ -132,12 +131,13 @@ pub struct Contents {
     pub left_out: Vec<Source>,
     /// The text of the first page.
     pub introduction: Option<Source>,
-    /// A line for each draft, and for each Markdown file that gets no page.
+    /// A line for each Markdown file that gets no page, and for each linked file that stays private.
     pub remarks: Vec<String>,
     /// The notes that the head of another chapter keeps private.
     pub withheld: Option<Withheld>,
     /// The unreadable chapters and the wrong lines of the list. They stop the build.
     pub(crate) mistakes: Vec<String>,
+    pub(crate) exclusions: Exclusions,
     /// The language of the pages that name none.
     pub(crate) language: Option<String>,
     pub(crate) built_in: BuiltIn,
@@ -160,6 +160,7 @@ impl Contents {
             remarks: Vec::new(),
             withheld: None,
             mistakes: Vec::new(),
+            exclusions: Exclusions::default(),
             language: None,
             built_in,
             has_examination: false,
@@ -192,9 +193,9 @@ impl Contents {
         let list = root.join(LIST).exists().then(|| read(&root.join(LIST)));
         let list = list.transpose().map_err(anyhow::Error::msg)?;
         let is_flat = contents.read_files(&folder, list.as_deref(), read)?;
+        contents.exclude(Exclusions::read(root, &folder, read), list.as_deref());
         notes::translate(&mut contents, &folder);
-        let nav = mkdocs::nav(root, read).map_err(|warning| contents.remarks.push(warning));
-        order::arrange(&mut contents.left_out, &folder, &nav.unwrap_or_default());
+        order::arrange(&mut contents.left_out, &folder, &contents.exclusions.nav);
         let named = contents
             .introduction
             .as_ref()
@@ -208,9 +209,10 @@ impl Contents {
         }
         match &list {
             Some(list) => contents.select(list),
-            None => contents.withheld = contents.find_withheld(&folder),
+            None => contents.withheld = contents.find_withheld(&folder, read),
         }
-        contents.admit(&folder, list.is_some(), is_flat);
+        contents.admit(list.is_some(), is_flat);
+        contents.name_private_files();
         if contents.chapters.is_empty() {
             let none = format!(
                 "{} has no chapters. A chapter is a Markdown file such as 01-elections.md.",
@@ -247,12 +249,12 @@ impl Contents {
         }
     }
 
-    /// Takes one chapter, or those of a subfolder that are no drafts.
+    /// Takes one chapter, or those of a subfolder that are not private.
     fn take(&mut self, word: &str, part: &str) -> Result<()> {
         let before = self.chapters.len();
         if word.ends_with('/') {
             self.chapters.extend(self.left_out.extract_if(.., |source| {
-                source.path.starts_with(word) && source.draft_mark().is_none()
+                source.path.starts_with(word) && source.exclusion.is_none()
             }));
             ensure!(
                 self.chapters.len() > before,

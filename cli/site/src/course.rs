@@ -101,7 +101,7 @@ pub(crate) fn pages(
     read: Read<'_>,
     draw: Draw<'_>,
 ) -> Result<(Files, String)> {
-    let mut mistakes = contents.mistakes.clone();
+    let mut mistakes = [contents.mistakes.clone(), contents.possible_leaks()].concat();
     let routes = plan::routes(contents, read, &mut mistakes)?;
     let chapters = contents
         .chapters

@@ -18,6 +18,15 @@ pub fn is_about_repository(path: &str) -> bool {
     ABOUT_REPOSITORY.contains(&split(page_path(path)).1)
 }
 
+/// Why a Markdown file is no lecture note, if it is none.
+pub(crate) fn objection(path: &str, text: &str) -> Option<&'static str> {
+    if chapter::field(text, "excalidraw-plugin").is_some() {
+        Some("it is a drawing of Excalidraw")
+    } else {
+        is_about_repository(path).then_some("its name says that it describes the repository")
+    }
+}
+
 /// Files that describe a repository, and not its subject.
 const ABOUT_REPOSITORY: [&str; 8] = [
     "404",
@@ -57,6 +66,11 @@ pub fn files_below(root: &Path) -> BTreeSet<String> {
 /// The folder and the name in a path.
 pub(crate) fn split(path: &str) -> (&str, &str) {
     path.rsplit_once('/').unwrap_or(("", path))
+}
+
+/// The folders above a path, outermost first.
+pub(crate) fn ancestors(path: &str) -> impl Iterator<Item = &str> {
+    path.match_indices('/').map(|(at, _)| &path[..at])
 }
 
 /// The path of a Markdown file without its ending.
@@ -120,20 +134,6 @@ impl Folder {
         };
         let paths = self.files.iter().map(String::as_str);
         paths.filter(move |path| markdown_stem(path).is_some() && path.split('/').all(is_public))
-    }
-
-    /// Why a Markdown file is no lecture note, if it is none.
-    pub(crate) fn objection(&self, path: &str, text: &str) -> Option<&'static str> {
-        if self
-            .items("exclude")
-            .any(|excluded| Path::new(path).starts_with(excluded))
-        {
-            Some("_config.yml excludes it")
-        } else if chapter::field(text, "excalidraw-plugin").is_some() {
-            Some("it is a drawing of Excalidraw")
-        } else {
-            is_about_repository(path).then_some("its name says that it describes the repository")
-        }
     }
 
     /// Where the outline first names a file or a folder.

@@ -11,8 +11,9 @@ use html5gum::{Token, Tokenizer};
 use percent_encoding::percent_decode_str;
 use pulldown_cmark::{Event, Tag};
 
+use crate::contents::Contents;
 use crate::figures::Block;
-use crate::syntax::markdown::code;
+use crate::syntax::markdown::{code, code_blocks};
 use crate::{Files, markdown};
 
 /// An address in a page.
@@ -26,18 +27,50 @@ struct Reference {
     at: usize,
 }
 
-/// Adds the files in `folder` that a Markdown text refers to, directly or by way of HTML, SVG and CSS.
-pub(crate) fn attach(text: &str, folder: &Path, files: &mut Files) -> Result<()> {
-    for Reference { path: name, .. } in reachable(text, folder) {
-        let path = folder.join(&name);
-        // A link to a chapter's file leads to its page, and `check` reports a link to other Markdown.
-        let is_markdown = crate::folder::markdown_stem(&name).is_some();
-        if !is_markdown && is_within(&name) && path.is_file() && !files.contains_key(&name) {
+/// Adds the course's files that a Markdown text refers to, directly or by way of HTML, SVG and CSS.
+pub(crate) fn attach(text: &str, contents: &Contents, files: &mut Files) -> Result<()> {
+    for (Reference { path: name, .. }, exclusion) in attachments(text, contents) {
+        let path = contents.folder.join(&name);
+        if exclusion.is_none() && !files.contains_key(&name) {
             let bytes = fs::read(&path).with_context(|| path.display().to_string())?;
             files.insert(name, bytes);
         }
     }
     Ok(())
+}
+
+/// Each excluded file that a Markdown text refers to: the byte that leads to it, its path, and why it is excluded.
+pub(crate) fn private_files(text: &str, contents: &Contents) -> Vec<(usize, String, String)> {
+    let files = attachments(text, contents).into_iter();
+    files
+        .filter_map(|(Reference { at, path, .. }, why)| Some((at, path, why?)))
+        .collect()
+}
+
+/// The course's files that a Markdown text refers to, each with the reason if it is excluded.
+fn attachments(text: &str, contents: &Contents) -> Vec<(Reference, Option<String>)> {
+    let exclusion = |path: &str| contents.exclusions.of_file(path);
+    let references = reachable(text, &contents.folder, &|path| exclusion(path).is_none());
+    let files = references.into_iter().filter_map(|reference| {
+        let path = &reference.path;
+        // A link to a chapter's file leads to its page, and `check` reports a link to other Markdown.
+        let is_markdown = crate::folder::markdown_stem(path).is_some();
+        let is_file = !is_markdown && is_within(path) && contents.folder.join(path).is_file();
+        let exclusion = is_file.then(|| exclusion(path))?;
+        Some((reference, exclusion))
+    });
+    files.collect()
+}
+
+/// The byte of each figure in a Markdown text that has its script in a file, and the path of that file.
+pub(crate) fn scripts(text: &str) -> impl Iterator<Item = (usize, String)> {
+    code_blocks(text)
+        .into_iter()
+        .filter_map(|(range, kind, lines)| {
+            let script = joined("", Block::read(&lines).option("src"));
+            (crate::figures::is_figure(&kind) && !script.is_empty())
+                .then_some((range.start, script))
+        })
 }
 
 /// The paths that a Markdown text refers to.
@@ -49,7 +82,7 @@ pub(crate) fn paths(text: &str) -> impl Iterator<Item = String> {
 
 /// Each file that a Markdown text in `folder` needs and its site would lack: the byte that leads to it, and why.
 pub fn missing_files(text: &str, folder: &Path) -> Vec<(usize, String)> {
-    let needed = reachable(text, folder)
+    let needed = reachable(text, folder, &|_| true)
         .into_iter()
         .filter(|reference| reference.is_needed);
     let missing = needed.filter_map(|Reference { path, at, .. }| {
@@ -69,7 +102,8 @@ pub(crate) fn is_within(path: &str) -> bool {
     !path.starts_with("../") && !path.contains([':', '\\'])
 }
 
-fn reachable(text: &str, folder: &Path) -> BTreeSet<Reference> {
+/// The references in a Markdown text, and in each HTML, SVG or CSS file on the way that `is_public`.
+fn reachable(text: &str, folder: &Path, is_public: &dyn Fn(&str) -> bool) -> BTreeSet<Reference> {
     let (mut open, mut found, mut opened) = (of_markdown(text), BTreeSet::new(), BTreeSet::new());
     while let Some(reference) = open.pop() {
         let Reference { path, at, .. } = &reference;
@@ -81,6 +115,7 @@ fn reachable(text: &str, folder: &Path) -> BTreeSet<Reference> {
         };
         if let Some(addresses_in) = addresses_in
             && is_within(path)
+            && is_public(path)
             && opened.insert(path.clone())
             && let Ok(bytes) = fs::read(folder.join(path))
         {

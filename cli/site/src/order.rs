@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use crate::chapter;
 use crate::contents::Source;
-use crate::folder::{Folder, page_path, split};
+use crate::folder::{Folder, ancestors, page_path, split};
 
 /// The fields by which other site generators order pages.
 const RANKS: [&str; 4] = ["nav_order", "order", "weight", "sidebar_position"];
@@ -42,11 +42,6 @@ fn rank(source: &Source) -> Option<Vec<Run>> {
     source.is_note.then(|| runs(&field.text()))
 }
 
-/// The folders above a path, outermost first.
-fn ancestors(path: &str) -> impl Iterator<Item = &str> {
-    path.match_indices('/').map(|(at, _)| &path[..at])
-}
-
 /// Sorts the chapters, and gives each that names no part the part of its folder. The paths in `nav` come first.
 pub(crate) fn arrange(chapters: &mut [Source], folder: &Folder, nav: &[String]) {
     // A folder with nothing but an index is a chapter, and no part.
@@ -64,7 +59,7 @@ pub(crate) fn arrange(chapters: &mut [Source], folder: &Folder, nav: &[String]) 
     for source in chapters.iter() {
         let path = page_path(&source.path);
         ranks.extend(rank(source).map(|rank| (path.to_owned(), rank)));
-        if let Some(title) = parts.get_mut(path) {
+        if let Some(title) = parts.get_mut(path).filter(|_| source.exclusion.is_none()) {
             title.clone_from(&source.head.title);
         }
     }

@@ -149,7 +149,7 @@ impl Contents {
     /// Adds the files that a text refers to.
     pub(crate) fn attach(&self, text: &str, is_built_in: bool, files: &mut Files) -> Result<()> {
         if !is_built_in {
-            links::attach(text, &self.folder, files)?;
+            links::attach(text, self, files)?;
         }
         // A built-in chapter that was written out for editing still links to the built-in files.
         for path in links::paths(text) {

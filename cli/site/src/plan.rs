@@ -50,7 +50,7 @@ impl Placement {
     }
 }
 
-/// Makes a link to a chapter's file lead to its page, and a link to a chapter that is left out plain text.
+/// Makes a link to a chapter's file lead to its page, and a link to a left-out chapter or a private file plain text.
 pub(crate) fn relink<'a>(events: Vec<Event<'a>>, contents: &Contents) -> Vec<Event<'a>> {
     let mut is_dropped = false;
     let kept = events.into_iter().filter_map(|mut event| {
@@ -60,6 +60,10 @@ pub(crate) fn relink<'a>(events: Vec<Event<'a>>, contents: &Contents) -> Vec<Eve
                     dest_url.split_at(dest_url.find(['?', '#']).unwrap_or(dest_url.len()));
                 let page = percent_decode_str(page.trim_start_matches("./")).decode_utf8_lossy();
                 let is_file = |source: &Source| source.path == page;
+                let is_private = || {
+                    contents.folder.join(&*page).is_file()
+                        && contents.exclusions.of_file(&page).is_some()
+                };
                 let is_meant = |source: &&Source| {
                     is_file(source) || page.strip_suffix(".html") == Some(&source.name)
                 };
@@ -67,8 +71,12 @@ pub(crate) fn relink<'a>(events: Vec<Event<'a>>, contents: &Contents) -> Vec<Eve
                     *dest_url = format!("{}.html{rest}", source.name).into();
                 } else if let Some(source) = contents.left_out.iter().find(is_meant) {
                     // A lecturer's own HTML file may have the name of a built-in chapter.
-                    is_dropped = is_file(source) || !contents.folder.join(&*page).is_file();
+                    is_dropped =
+                        is_file(source) || !contents.folder.join(&*page).is_file() || is_private();
                     return (!is_dropped).then_some(event);
+                } else if is_private() {
+                    is_dropped = true;
+                    return None;
                 }
             }
             Event::End(TagEnd::Link) if std::mem::take(&mut is_dropped) => return None,

@@ -82,8 +82,8 @@ fn the_folders_that_lecturers_tried_are_built() {
         .says(&["1-notes.md:13: warning: this `mermaid` block stays code"]);
     Site::of_case("glossary").lacks("<dfn");
     Site::of_case("draft")
-        .has("solutions.html", &[])
-        .says(&["2-solutions.md:6: warning: this page is marked as a draft"]);
+        .says(&["2-solutions.md: note: this chapter gets no page, because its front matter says `published: false`"])
+        .lacks("solutions.html");
     Site::of_case("no-head")
         .has(
             "rye.html",
@@ -132,7 +132,7 @@ fn subfolders_are_parts_and_their_paths_lead_to_the_site() {
         )
         .has("week 2/img/a.png", &["pixels"])
         .says(&[
-            "key.md:2: warning: this chapter is a draft",
+            "key.md: note: this chapter gets no page, because its front matter says `draft: true`",
             "early.md:1: warning: this link becomes plain text",
         ])
         .lacks("SECRET");
@@ -464,8 +464,28 @@ fn pages_follow_the_nav_of_mkdocs_across_their_folders() {
         files.push((settings, &yaml));
         Site::new("mkdocs", &files, 0).has("search-index.js", &["One", "Two", "Three", "Unlisted"]);
     }
-    Site::new("mkdocs", &[("a.md", ""), ("mkdocs.yml", "a: b\nnav: ]")], 0)
-        .says(&["mkdocs.yml:2: warning: `nav` is ignored"]);
+    Site::new("mkdocs", &[("a.md", ""), ("mkdocs.yml", "a: b\nnav: ]")], 2)
+        .says(&["mkdocs.yml:2: this is not valid YAML"]);
+}
+
+#[test]
+fn a_rebuild_removes_the_pages_and_files_that_are_now_excluded() {
+    let files = [
+        ("week1.md", "[Key](solutions/key.pdf)"),
+        ("solutions/sheet1.md", "SECRET"),
+        ("solutions/key.pdf", "SECRET"),
+    ];
+    let folder = folder("notes-excluded-later", &files);
+    Site(folder.join("site"), built(&folder, 0)).has("solutions/key.pdf", &["SECRET"]);
+    fs::write(
+        folder.join("lectures/mkdocs.yml"),
+        "exclude_docs: solutions/",
+    )
+    .unwrap();
+    Site(folder.join("site"), built(&folder, 0))
+        .says(&["solutions-sheet1.html, which no longer belongs to the site"])
+        .has("week1.html", &["<p>Key</p>"])
+        .lacks("SECRET");
 }
 
 #[test]

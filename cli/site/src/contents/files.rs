@@ -6,7 +6,7 @@ use anyhow::Result;
 
 use super::{Contents, INTRODUCTION, Source, built_in_chapters, entry};
 use crate::addresses::Addresses;
-use crate::folder::{Folder, MAX_FILES, page_path};
+use crate::folder::{Folder, MAX_FILES, objection, page_path};
 
 impl Contents {
     /// Reads the first page, and all other Markdown into `left_out`.
@@ -106,11 +106,11 @@ impl Contents {
     }
 
     /// Gives a page to each own chapter that the list has not taken, or says why it gets none.
-    pub(super) fn admit(&mut self, folder: &Folder, has_list: bool, is_flat: bool) {
+    pub(super) fn admit(&mut self, has_list: bool, is_flat: bool) {
         for source in std::mem::take(&mut self.left_out) {
-            // Earlier releases gave such a chapter a page, even as a draft.
-            let keeps_page = source.makes_course_flat();
-            let objection = if has_list {
+            let objection = if source.exclusion.is_some() {
+                source.exclusion.as_deref()
+            } else if has_list {
                 Some("_chapters.txt does not list it")
             } else if is_flat && source.is_private_if_flat() {
                 Some(
@@ -119,18 +119,12 @@ impl Contents {
             } else if is_flat && source.has_whole_head() {
                 None
             } else {
-                folder.objection(&source.path, &source.text)
+                objection(&source.path, &source.text)
             };
-            match (objection, source.draft_mark().filter(|_| !keeps_page)) {
+            match objection {
                 _ if source.is_built_in => {}
-                (Some(why), _) => self.remarks.push(format!(
-                    "{}: note: this chapter gets no page, because {why}",
-                    source.file.display()
-                )),
-                (None, Some(at)) => self.remarks.push(
-                    source.message(at, "warning: this chapter is a draft, so it gets no page"),
-                ),
-                (None, None) => {
+                Some(why) => self.remarks.push(source.without_page(why)),
+                None => {
                     self.chapters.push(source);
                     continue;
                 }
@@ -146,11 +140,6 @@ impl Contents {
                 .filter(|source| source.is_note && !source.is_assignment());
             self.remarks
                 .extend(notes.map(|source| source.message(0, what)));
-        }
-        for source in self.chapters.iter().chain(&self.introduction) {
-            let what = "warning: this page is marked as a draft, but it is published. To keep it private, put `_` before its file's name";
-            self.remarks
-                .extend(source.draft_mark().map(|at| source.message(at, what)));
         }
     }
 }

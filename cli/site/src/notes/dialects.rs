@@ -68,9 +68,40 @@ pub(super) fn translate(pass: &mut Pass<'_>) {
         };
         at = next.unwrap_or(at + 1);
     }
-    for end in open_divisions.into_iter().rev() {
-        pass.replace(text.len()..text.len(), format!("\n\n{end}"));
+    for division in open_divisions.into_iter().rev() {
+        match division {
+            Division::Shown(end) => pass.replace(text.len()..text.len(), format!("\n\n{end}")),
+            Division::Hidden(start) => pass.replace(start..text.len(), ""),
+        };
     }
+}
+
+/// A division that has begun.
+enum Division {
+    /// It ends with this HTML.
+    Shown(&'static str),
+    /// It is left out from this byte on.
+    Hidden(usize),
+}
+
+/// Whether Quarto may hide the content with these attributes in HTML. If so, the author gets a warning.
+fn may_be_hidden(pass: &mut Pass<'_>, at: usize, list: &str) -> bool {
+    let has = |class| {
+        list.split([' ', '{', '}'])
+            .any(|word| word.trim_start_matches('.') == class)
+    };
+    let is_html = |format: &str| matches!(format, "html" | "html4" | "html5" | "html:js");
+    let formats_match = value(list, "when-format").is_none_or(is_html)
+        && !value(list, "unless-format").is_some_and(is_html);
+    // Profiles and metadata are chosen when Quarto runs.
+    let is_undecided = list.contains("-profile") || list.contains("-meta");
+    let is_hidden = has("hidden")
+        || (has("content-hidden") && (formats_match || is_undecided))
+        || (has("content-visible") && (!formats_match || is_undecided));
+    if is_hidden {
+        pass.warn(at, "this content is left out, because Quarto may hide it.");
+    }
+    is_hidden
 }
 
 fn code_block(pass: &mut Pass<'_>, kind: &CodeBlockKind<'_>, range: Range<usize>) {
@@ -90,6 +121,7 @@ fn code_block(pass: &mut Pass<'_>, kind: &CodeBlockKind<'_>, range: Range<usize>
             .any(|option| options.contains(option))
     };
     match markdown::language_of(kind) {
+        _ if info.contains('{') && may_be_hidden(pass, at, info) => _ = pass.replace(range, ""),
         language if language.starts_with("quorum") => {}
         "math" => _ = pass.replace(range, format!("$${}$$", formulas::one_line(inner))),
         "=html" => _ = pass.replace(range, format!("{inner}\n")),
@@ -188,6 +220,14 @@ fn attributes(pass: &mut Pass<'_>, at: usize) -> Option<usize> {
         // The parser reads a heading's attributes if they have an id.
         return (pass.source.is_note && !list.contains('#')).then(|| pass.replace(at..end, ""));
     }
+    if line.ends_with(']') && may_be_hidden(pass, at, list) {
+        let mut depth = 0;
+        let (open, _) = before.rmatch_indices(['[', ']']).find(|(_, bracket)| {
+            depth += if *bracket == "]" { 1 } else { -1 };
+            depth == 0
+        })?;
+        return Some(pass.replace(open..end, ""));
+    }
     if line.ends_with(']') {
         let open = at - line.len() + line.rfind('[')?;
         pass.replace(open..open + 1, anchor_in(list));
@@ -197,7 +237,7 @@ fn attributes(pass: &mut Pass<'_>, at: usize) -> Option<usize> {
 }
 
 /// A line `::: {.callout-note}` or `:::tip Title` opens a division, and a line `:::` closes the last of `open`.
-fn division(pass: &mut Pass<'_>, at: usize, open: &mut Vec<&'static str>) -> Option<usize> {
+fn division(pass: &mut Pass<'_>, at: usize, open: &mut Vec<Division>) -> Option<usize> {
     let rest = pass.text[at..]
         .strip_prefix(":::")
         .filter(|_| pass.begins_line(at))?;
@@ -205,19 +245,19 @@ fn division(pass: &mut Pass<'_>, at: usize, open: &mut Vec<&'static str>) -> Opt
     let mut end = at + 3 + line.len();
     let list = line.trim_matches([':', ' ', '\t', '\r', '{', '}']);
     if list.is_empty() && !line.contains('{') {
-        let Some(close) = open.pop() else {
-            pass.warn(at, "this `:::` closes nothing, so it stays text.");
-            return Some(end);
-        };
-        return Some(pass.replace(at..end, format!("{ONE_LINE}{close}")));
+        match open.pop() {
+            Some(Division::Shown(close)) => _ = pass.replace(at..end, format!("{ONE_LINE}{close}")),
+            Some(Division::Hidden(start)) => _ = pass.replace(start..end, ""),
+            None => pass.warn(at, "this `:::` closes nothing, so it stays text."),
+        }
+        return Some(end);
+    }
+    if may_be_hidden(pass, at, list) {
+        open.push(Division::Hidden(at));
+        return Some(end);
     }
     let classes = || list.split(' ').map(|word| word.trim_start_matches('.'));
-    if classes().any(|class| {
-        matches!(
-            class,
-            "hidden" | "notes" | "content-hidden" | "content-visible"
-        )
-    }) {
+    if classes().any(|class| class == "notes") {
         pass.warn(
             at,
             "every reader sees this division, although Quarto may hide it.",
@@ -250,7 +290,7 @@ fn division(pass: &mut Pass<'_>, at: usize, open: &mut Vec<&'static str>) -> Opt
     } else {
         ("<div>".to_owned(), "</div>")
     };
-    open.push(close);
+    open.push(Division::Shown(close));
     Some(pass.replace(at..end, format!("{ONE_LINE}{start}{}", anchor_in(list))))
 }
 

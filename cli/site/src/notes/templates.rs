@@ -40,7 +40,9 @@ fn statement(pass: &mut Pass<'_>, inner: &str, at: usize, end: usize) -> Option<
     if name == "include" {
         return include(pass, argument, at, end);
     }
-    if !matches!(name, "comment" | "raw" | "highlight" | "for") {
+    // Only Jekyll knows whether it shows the text of these blocks, which may be a solution.
+    let is_computed = matches!(name, "for" | "if" | "unless" | "case" | "capture");
+    if !is_computed && !matches!(name, "comment" | "raw" | "highlight") {
         return None;
     }
     let mut depth = 1;
@@ -49,15 +51,19 @@ fn statement(pass: &mut Pass<'_>, inner: &str, at: usize, end: usize) -> Option<
         .find_map(|(offset, _)| {
             let (inner, after) = pass.between(end + offset, "{%", "%}")?;
             let word = inner.trim_matches('-').split_whitespace().next()?;
-            depth += i32::from(word == "for" && name == word)
+            depth += i32::from(is_computed && name == word)
                 - i32::from(word.strip_prefix("end") == Some(name));
             (depth == 0).then_some((end + offset, after))
         })?;
     let content = &pass.text[end..close];
     let (open, shut) = match name {
         "comment" => return Some(pass.replace(at..after, "")),
-        "for" => {
-            pass.warn(at, "this loop is left out, because only Jekyll can run it.");
+        _ if is_computed => {
+            let what = if name == "for" { "loop" } else { "block" };
+            pass.warn(
+                at,
+                format!("this {what} is left out, because only Jekyll can run it."),
+            );
             return Some(pass.replace(at..after, ""));
         }
         "raw" => (String::new(), ""),

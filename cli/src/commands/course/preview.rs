@@ -78,7 +78,7 @@ impl Preview {
             format_of(path).is_some()
                 || path.starts_with('_')
                 || self.files.contains_key(path)
-                || matches!(path.rsplit('.').next(), Some("scope" | "yml"))
+                || matches!(path.rsplit('.').next(), Some("scope" | "yml" | "yaml"))
         };
         if now.keys().eq(self.stamps.keys())
             && now
