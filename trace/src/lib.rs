@@ -23,6 +23,7 @@ mod explain;
 mod model;
 mod read;
 mod report;
+mod verdict;
 
 pub use check::{Logs, check};
 pub use model::{

@@ -34,6 +34,10 @@ pub struct Trace {
     pub damage: Option<ReadError>,
     /// Sentences on where a merge stopped, if it could not order all lines.
     pub left_out: Option<String>,
+    /// How many lines were not judged: the program's own output, a cut-off event, and those that a merge could not order.
+    pub lines_left_out: usize,
+    /// How many lines were skipped as the program's own output, and the place of the first.
+    pub(crate) output_lines: Option<(usize, String)>,
     /// The names of the merged files, and for each merged line its file and its line there.
     pub(crate) files: Vec<String>,
     pub(crate) origins: Vec<(usize, Line)>,

@@ -217,10 +217,11 @@ fn account(file: &str, trace: &Trace, report: &Report) -> Vec<String> {
     } else {
         let (events, messages) = (trace.events.len(), trace.messages.len());
         lines.push(format!(
-            "{file}: no rule is broken. Events: {events}. Messages: {messages}."
+            "{file}: {}. Events: {events}. Messages: {messages}.",
+            trace.clean_verdict()
         ));
     }
-    lines.extend(trace.left_out.clone());
+    lines.extend(trace.omissions());
     let span = |from, to| match trace.origin(from) {
         Some(_) => format!("line {} to line {}", trace.place(from), trace.place(to)),
         None => format!("lines {from} to {to}"),
@@ -253,11 +254,6 @@ fn account(file: &str, trace: &Trace, report: &Report) -> Vec<String> {
         lines.extend(explain(trace, hint));
     }
     lines.extend(damage(trace));
-    lines.extend(
-        trace
-            .is_cut_off
-            .then(|| "The last line is cut off, and was left out.".into()),
-    );
     lines
 }
 
@@ -317,6 +313,8 @@ struct Summary {
     /// The later lines of the errors so far.
     details: BTreeSet<String>,
     clean: usize,
+    /// How many of the `clean` files have lines that were left out.
+    partly_read: usize,
 }
 
 impl Summary {
@@ -351,8 +349,10 @@ impl Summary {
                 self.stuck
                     .push(format!("  {file}: {}", stuck.explanation.headline));
             }
-            if let Some(note) = &trace.left_out {
-                self.hints.push(format!("{file}: {note}"));
+            if trace.lines_left_out > 0 {
+                self.partly_read += 1;
+                self.hints
+                    .push(format!("{file}: {}.", trace.clean_verdict()));
             }
             self.hints.extend(
                 report
@@ -387,8 +387,12 @@ impl Summary {
         }
         print(&self.hints);
         let unreadable = count - broken - clean;
+        let caveat = match self.partly_read {
+            0 => String::new(),
+            partly_read => format!(" ({partly_read} of them with lines left out)"),
+        };
         print_line(&format!(
-            "{count} {unit}: {broken} with a broken rule, {clean} without, {unreadable} unreadable."
+            "{count} {unit}: {broken} with a broken rule, {clean} without{caveat}, {unreadable} unreadable."
         ));
     }
 }
@@ -442,6 +446,7 @@ fn to_json(file: &str, checked: &Checked) -> Value {
         "stalls": stalls.map(located).collect::<Value>(),
         "stuck": stuck.map(located),
         "left_out": trace.left_out,
+        "lines_left_out": trace.lines_left_out,
         "events": trace.events.len(),
         "is_cut_off": trace.is_cut_off,
         "damage": trace.damage.as_ref().map(ToString::to_string),

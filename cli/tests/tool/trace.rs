@@ -246,6 +246,22 @@ fn a_folder_is_summed_up_in_natural_order_past_an_unreadable_file() {
 }
 
 #[test]
+fn every_form_of_the_verdict_counts_the_lines_that_are_left_out() {
+    let (folder, healthy) = (folder("left-out"), sample("healthy.jsonl"));
+    fs::write(folder.join("a.jsonl"), format!("{healthy}PASS\nok\n")).unwrap();
+    fs::write(folder.join("b.jsonl"), healthy).unwrap();
+    for (line, words) in [
+        ("trace a.jsonl", "but 2 of 201 lines are left out"),
+        ("trace .", "2 without (1 of them with lines left out)"),
+        ("trace --json a.jsonl", "\"lines_left_out\":2"),
+    ] {
+        let said = tool(&folder, line, "");
+        assert!(said.code == 0 && said.out.contains(words), "{said:?}");
+        assert!(!said.out.contains("no rule is broken"), "{said:?}");
+    }
+}
+
+#[test]
 fn a_name_cannot_steer_the_terminal() {
     let name = "a\u{1b}[2J\u{9b}\u{202e}\n";
     let [plain, json] = ["trace", "trace --json"].map(|line| output(command(line).arg(name), ""));

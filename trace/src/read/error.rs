@@ -38,8 +38,10 @@ pub(crate) enum Problem {
         "The file holds no trace, which would begin with a line such as {HEADER}. Its first line is {0:?}."
     )]
     OnlyText(String),
-    #[error("The file is binary, or UTF-16 without a byte order mark. Save it as UTF-8.")]
-    NotText,
+    #[error(
+        "This line has a NUL byte. It is probably UTF-16 without a byte order mark, which `>>` in Windows PowerShell appends to a file. Otherwise the file is binary or damaged. Write the whole trace as UTF-8."
+    )]
+    Nul,
     #[error(
         "A second trace begins here. Give each run its own file. If processes share this file, check it with --merge."
     )]

@@ -174,6 +174,15 @@ impl<'a> Merger<'a> {
                 .map_or(Problem::NoHeader.at(None), Source::no_header));
         }
         trace.is_cut_off = sources.clone().any(|source| source.cut_off.is_some());
+        trace.lines_left_out = sources.clone().map(Source::lines_left_out).sum();
+        for (source, name) in sources.clone().zip(&trace.files) {
+            if let Some((count, first)) = source.output_lines {
+                let total = trace
+                    .output_lines
+                    .get_or_insert((0, format!("{first} of {name}")));
+                total.0 += count;
+            }
+        }
         trace.skipped = sources.find_map(Source::skipped);
         let (mut waiting, mut count) = (Vec::new(), 0);
         for (part, name) in self.parts.iter_mut().zip(&trace.files) {
@@ -187,6 +196,7 @@ impl<'a> Merger<'a> {
             }
             trace.lines += lines.number;
         }
+        trace.lines_left_out += count;
         if count > 0 {
             let places = waiting.join(" and ");
             trace.left_out = Some(format!(

@@ -100,6 +100,9 @@ impl<'a> Reader<'a> {
         Ok(Trace {
             lines: self.lines(),
             is_cut_off: self.source.cut_off.is_some(),
+            lines_left_out: self.source.lines_left_out(),
+            output_lines: (self.source.output_lines)
+                .map(|(count, first)| (count, first.to_string())),
             skipped: self.source.skipped(),
             ..self.builder.trace
         })

@@ -14,6 +14,8 @@ pub(super) struct Source<'a> {
     pub(super) lines: Lines<'a>,
     /// An event that lacks its end. It is ordinary unless another event follows.
     pub(super) cut_off: Option<Line>,
+    /// How many lines were skipped as the program's own output, apart from empty ones, and the first of them.
+    pub(super) output_lines: Option<(usize, Line)>,
     /// The first lines that were skipped.
     output: String,
 }
@@ -23,6 +25,7 @@ impl<'a> Source<'a> {
         Ok(Source {
             lines: Lines::new(Box::new(input))?,
             cut_off: None,
+            output_lines: None,
             output: String::new(),
         })
     }
@@ -33,10 +36,16 @@ impl<'a> Source<'a> {
         take: impl FnOnce(&mut Fields) -> Result<(), Problem>,
     ) -> Result<(), ReadError> {
         let (bytes, number) = (&self.lines.text, self.lines.number);
+        if bytes.contains(&0) {
+            return Err(Problem::Nul.at(number));
+        }
         // The strict conversion is several times faster.
         let line = str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes), Cow::from);
         match &mut Fields::parse(&line) {
             Err(NoEvent::Output) => {
+                if !line.trim().is_empty() {
+                    self.output_lines.get_or_insert((0, number)).0 += 1;
+                }
                 let room = MAX_OUTPUT.saturating_sub(self.output.len());
                 let text = line.trim_end().chars().chain(['\n']);
                 self.output.extend(text.take(room));
@@ -48,6 +57,11 @@ impl<'a> Source<'a> {
             Ok(fields) => take(fields).map_err(|problem| problem.at(number))?,
         }
         Ok(())
+    }
+
+    /// How many of the lines so far have given no event, apart from headers and empty lines.
+    pub(super) fn lines_left_out(&self) -> usize {
+        self.output_lines.map_or(0, |(count, _)| count) + usize::from(self.cut_off.is_some())
     }
 
     /// The first skipped line. A line with a brace goes first, because it may be meant as an event.
@@ -63,7 +77,6 @@ impl<'a> Source<'a> {
             Some((first, rest)) if first.starts_with("rafttrace:") => {
                 Problem::Questions(rest.into())
             }
-            _ if self.output.contains('\0') => Problem::NotText,
             _ => self.skipped().map_or(Problem::NoHeader, Problem::OnlyText),
         }
         .at(self.cut_off)

@@ -225,6 +225,49 @@ fn utf16_without_a_byte_order_mark_is_refused_by_name() {
     }
 }
 
+#[test]
+fn a_nul_is_an_error_at_its_line_wherever_it_stands() {
+    let text = committed().text();
+    let (start, end) = text.split_at(text.match_indices('\n').nth(8).unwrap().0 + 1);
+    let utf16 = |text: &str| text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    for appended in [
+        utf16(end),
+        utf16(&format!("\u{feff}{end}")),
+        gzip(end.as_bytes()),
+        format!("\0\0\0{end}").into(),
+    ] {
+        let error = judge([start.as_bytes(), &appended].concat()).unwrap_err();
+        assert_eq!(error.line, Some(10));
+        assert!(error.to_string().contains("PowerShell"), "{error}");
+    }
+}
+
+#[test]
+fn the_verdict_counts_the_lines_that_are_left_out() {
+    let text = committed().text();
+    let trace = read(format!("\n{text} \n").as_bytes()).unwrap();
+    assert_eq!(trace.clean_verdict(), "no rule is broken");
+    assert_eq!(trace.omissions().count(), 0);
+    let wrapped = json!({"log": text.lines().last()});
+    let trace = read(format!("{text}{wrapped}\nFAIL\n{{\"t\":9").as_bytes()).unwrap();
+    assert_eq!(
+        trace.clean_verdict(),
+        "the events that were read break no rule, but 3 of 13 lines are left out"
+    );
+    assert!(
+        trace
+            .omissions()
+            .next()
+            .unwrap()
+            .contains("the first is line 11")
+    );
+    // Read as UTF-16, appended UTF-8 has neither a NUL nor a line end.
+    let marked = format!("\u{feff}{text}");
+    let utf16 = marked.encode_utf16().flat_map(u16::to_le_bytes);
+    let mixed: Vec<_> = utf16.chain(text.bytes()).collect();
+    assert_eq!(read(&mixed[..]).unwrap().lines_left_out, 1);
+}
+
 /// Repeats its bytes for ever.
 struct Endless(io::Cursor<Vec<u8>>);
 

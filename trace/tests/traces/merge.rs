@@ -37,10 +37,9 @@ fn messages_order_the_lines_and_set_the_clocks_whichever_files_have_headers() {
 
 #[test]
 fn an_unflushed_end_stops_the_merge_and_is_reported() {
-    let note = merge(&[&LEADER[..3], FOLLOWER, IDLE])
-        .unwrap()
-        .left_out
-        .unwrap();
+    let trace = merge(&[&LEADER[..3], FOLLOWER, IDLE]).unwrap();
+    assert_eq!(trace.lines_left_out, 2);
+    let note = trace.left_out.unwrap();
     assert!(
         note.contains("2 of 10 lines. It stops at line 4 of f1"),
         "{note}"

@@ -58,6 +58,8 @@ pub(crate) enum Outcome {
     Part,
     Stuck,
     Hint,
+    /// No rule is broken in the events that were read, but so many lines are left out.
+    LeftOut(usize),
     Clean,
     Unreadable,
 }
@@ -75,6 +77,7 @@ impl Outcome {
             Some(finding) => Self::Broken(finding.rule, trace.place(finding.line)),
             None if report.stuck.is_some() => Self::Stuck,
             None if report.hint.is_some() => Self::Hint,
+            None if trace.lines_left_out > 0 => Self::LeftOut(trace.lines_left_out),
             None => Self::Clean,
         }
     }
@@ -86,8 +89,9 @@ impl Outcome {
             Self::Part => 1,
             Self::Stuck => 2,
             Self::Hint => 3,
-            Self::Clean => 4,
-            Self::Unreadable => 5,
+            Self::LeftOut(_) => 4,
+            Self::Clean => 5,
+            Self::Unreadable => 6,
         }
     }
 
@@ -96,6 +100,8 @@ impl Outcome {
             Self::Broken(rule, place) => format!("{}, line {place}", rule.name()),
             Self::Stuck => "stuck".into(),
             Self::Hint => "has a hint".into(),
+            Self::LeftOut(1) => "no broken rule, but 1 line is left out".into(),
+            Self::LeftOut(count) => format!("no broken rule, but {count} lines are left out"),
             Self::Clean => "no broken rule".into(),
             Self::Part | Self::Unreadable => "cannot be checked".into(),
         }
@@ -124,6 +130,11 @@ pub(crate) fn summary(outcomes: &[&Outcome]) -> String {
             broken => format!("{broken} of {all} break a rule"),
         },
     ];
+    match count(|outcome| matches!(outcome, Outcome::LeftOut(_))) {
+        0 => {}
+        1 => parts.push("1 has lines left out".into()),
+        partly_read => parts.push(format!("{partly_read} have lines left out")),
+    }
     match count(|outcome| *outcome == Outcome::Stuck) {
         0 => {}
         1 => parts.push("1 is stuck".into()),

@@ -65,6 +65,8 @@ pub(crate) fn verdict(scene: &Scene) -> Html {
     let explanation = scene.topic().map(Topic::explanation);
     let headline = explanation.map(|explanation| explanation.headline.as_str());
     let advice = explanation.map(|explanation| html! { <>{ &explanation.advice }{ " " }<cite>{ explanation.source }</cite></> });
+    let mut clean = trace.clean_verdict() + ".";
+    clean[..1].make_ascii_uppercase();
     let (rule, heading, body) = match scene.topic() {
         Some(Topic::Finding(finding)) => {
             let (rule, (address, invitation)) = (finding.rule, figure(finding.rule));
@@ -78,12 +80,12 @@ pub(crate) fn verdict(scene: &Scene) -> Html {
         }
         Some(Topic::Stuck(_)) => (
             "",
-            html! { <h1 data-stuck="">{ headline }{ " " }<small>{ "No rule is broken." }</small></h1> },
+            html! { <h1 data-stuck="">{ headline }{ " " }<small>{ &clean }</small></h1> },
             html! { <p>{ advice }</p> },
         ),
         _ => (
             "",
-            html! { <h1>{ "No rule is broken in this trace. " }<small>{ "That does not prove your Raft correct." }</small></h1> },
+            html! { <h1>{ &clean }{ " " }<small>{ "That does not prove your Raft correct." }</small></h1> },
             html! { <p><b>{ headline }</b>{ " " }{ advice }</p> },
         ),
     };
@@ -94,11 +96,8 @@ pub(crate) fn verdict(scene: &Scene) -> Html {
             if let Some(damage) = &trace.damage {
                 <p class="rule">{ format!("The rest of the file cannot be read. {damage}") }</p>
             }
-            if let Some(left_out) = &trace.left_out {
-                <p class="rule">{ left_out }</p>
-            }
-            if trace.is_cut_off && rule.is_empty() {
-                <p class="rule">{ "The last event is cut off, and was left out." }</p>
+            for omission in trace.omissions() {
+                <p class="rule">{ omission }</p>
             }
         </div>
     }
