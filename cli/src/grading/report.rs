@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 
 use super::Entry;
+use super::judge::Score;
 use super::rows::Row;
 
 /// The columns that `--keep-columns` adds.
@@ -139,6 +140,8 @@ pub(crate) fn gradebook(
                 listed(&score.wrong(), " "),
             ]
         });
+        let doubt = graded.as_ref().and_then(|one| doubt(&one.score));
+        let notes: Vec<_> = notes.iter().cloned().chain(doubt).collect();
         write(
             row.cells.clone(),
             [
@@ -152,6 +155,22 @@ pub(crate) fn gradebook(
         );
     }
     spreadsheet(written.into_iter(), delimiter)
+}
+
+/// The note for a score that depends on keys which its link does not hold. The terminal gets one such note for the class.
+fn doubt(score: &Score) -> Option<String> {
+    let answers = (1..).zip(&score.answers);
+    let numbers = answers.filter(|(_, (question, _))| score.unconfirmed.contains(question));
+    let numbers: Vec<_> = numbers.map(|(number, _)| number).collect();
+    let noun = if numbers.len() == 1 {
+        "question"
+    } else {
+        "questions"
+    };
+    (!numbers.is_empty()).then(|| {
+        let numbers = listed(&numbers, ", ");
+        format!("cannot confirm {noun} {numbers}, because the link does not hold the key that its student saw")
+    })
 }
 
 /// Rows as CSV that a spreadsheet opens safely.

@@ -628,6 +628,37 @@ fn an_edited_or_missing_key_writes_no_score_and_earns_no_point() {
 }
 
 #[test]
+fn only_an_answer_that_a_run_decides_needs_its_key() {
+    let mixed = marked("aB").replace("\n\nservers", "\nchoice \"c\" if S1 up\n\nservers");
+    let (folder, version) = course("needless-key", "", &(mixed + &marked("Ab")));
+    let class = |answer: Option<usize>, keys: &Value| {
+        let link = link_with(&version, "A", &json!([answer, null]), "keys", keys);
+        format!("Name,Grade,Link\nA,,{link}")
+    };
+    for keys in [json!([]), json!([[]])] {
+        for (answer, row) in [(None, "\nA,0,"), (Some(1), "\nA,1,")] {
+            let (said, code) = grade(&folder, &class(answer, &keys), "--score-column Grade");
+            assert!(code == 0 && said.contains(row), "{said}");
+        }
+    }
+    let (said, _) = grade(&folder, &class(Some(2), &json!([])), "--keep-columns");
+    assert!(
+        said.contains(",1,2,\"cannot confirm question 1, because"),
+        "{said}"
+    );
+}
+
+#[test]
+fn an_assignment_that_is_taken_off_the_site_is_still_graded() {
+    let (folder, version) = course("withdrawn", "", &marked("aB").repeat(2));
+    fs::write(folder.join("lectures/_config.yml"), "exclude: [week.md]").unwrap();
+    fs::write(folder.join("lectures/other.md"), "More").unwrap();
+    let link = link_with(&version, "A", &json!([1, 0]), "keys", &json!([]));
+    let (said, code) = grade(&folder, &link, "--csv");
+    assert!(code == 0 && said.contains("\"week#7\",1,"), "{said}");
+}
+
+#[test]
 fn a_corrected_mark_beside_a_condition_is_not_another_key() {
     let mixed =
         marked("aB").replace("\n\nservers", "\nchoice \"c\" if S1 up\n\nservers") + &marked("Ab");

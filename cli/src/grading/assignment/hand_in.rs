@@ -142,7 +142,13 @@ impl HandIn {
                 }
                 _ => Mark::Wrong,
             };
+            // No run can change the score of a question that is not answered, or whose chosen answer has a mark.
+            let depends_on_run = match &answer {
+                Some(Answer::Choice(index)) => !choices.get(*index).is_some_and(Choice::is_marked),
+                other => other.is_some(),
+            };
             match self.confirm(number, runs, &trial, mark) {
+                _ if !depends_on_run => {}
                 Confirmation::Unchanged => {}
                 Confirmation::Unknown => result.unconfirmed.push(drawn.question),
                 Confirmation::Changed(clause) => changed_keys.push(clause),
@@ -172,7 +178,7 @@ impl HandIn {
             let is_in_doubt = match today {
                 Key::Choices(_) => !runs.is_built_in,
                 // The page stores a recording only when its task is solved.
-                Key::Solved(is_solved) => !is_solved && self.answers[number - 1].is_some(),
+                Key::Solved(is_solved) => !is_solved,
             };
             return if is_in_doubt {
                 Confirmation::Unknown

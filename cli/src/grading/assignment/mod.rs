@@ -186,8 +186,8 @@ impl Assignment {
     pub(crate) fn of_link(hand_in: &HandIn, contents: &Contents) -> Result<Self, String> {
         let name = super::plain(&hand_in.assignment);
         let missing = || format!("the course has no assignment {name}");
-        let built_in = contents.left_out.iter().filter(|source| source.is_built_in);
-        let mut sources = contents.chapters.iter().chain(built_in);
+        // A lecturer may take an assignment off the site before grading it.
+        let mut sources = contents.chapters.iter().chain(&contents.left_out);
         let source = sources
             .find(|source| source.name == hand_in.assignment)
             .ok_or_else(missing)?;
