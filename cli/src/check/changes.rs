@@ -144,7 +144,15 @@ impl Record {
             let [then, now] = [then, now].map(|ran| ran.answers.join(", "));
             what = format!("{what} The right answer was {then}, and now it is {now}.");
         }
-        what.extend(states);
+        what += &states.unwrap_or_else(|| {
+            let details = match replay {
+                Replay::Changed => {
+                    " The difference lies in details such as terms, logs or clients."
+                }
+                _ => "",
+            };
+            format!(" Then and now, it ends with: {}{details}", now.state)
+        });
         Some(Difference::Certain(
             what + " See whether the text around it is still true, then save again.",
         ))
@@ -197,6 +205,12 @@ mod tests {
             "{found:?}"
         );
         assert_eq!(record.notice(), None);
+        let state = now.state.clone();
+        let found = record.difference("a.md#one", &Ran { state, ..differs });
+        assert!(
+            matches!(&found, Some(Difference::Certain(what)) if what.contains(&now.state)),
+            "{found:?}"
+        );
     }
 
     #[test]
