@@ -522,7 +522,9 @@ async function start() {
   ({ sheet } = attempt);
   sheet.behaviour ??= attempt.answered ? LAST_UNNAMED_BEHAVIOUR : BEHAVIOUR;
   keep();
-  const pool = questionsOf(editions.get(sheet.edition));
+  // A template's alias is the version and the behaviour of the sheets that answer its questions under another version.
+  const aliased = [...editions.values()].find(({ dataset }) => dataset.alias === `${sheet.edition} ${sheet.behaviour}`);
+  const pool = questionsOf(aliased ?? editions.get(sheet.edition));
   all = draw(pool, sheet).map(({ question, seed }, place) => new Asked(pool[question], seed, place));
   main.querySelector(".part:not([hidden])").append(` · ${NOUN} ${sheet.number}`);
   const sections = all.map(({ section }) => section);

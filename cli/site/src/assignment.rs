@@ -1,6 +1,8 @@
 //! The questions of a chapter whose answers are handed in, as `examination.js` reads them.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
+use std::fs;
 
 use anyhow::{Context, Result};
 use pulldown_cmark::html;
@@ -8,7 +10,11 @@ use serde::Serialize;
 
 use crate::contents::{Contents, Source};
 use crate::figures::escaped;
+use crate::folder::files_below;
+use crate::syntax::block::{self, Block};
 use crate::syntax::markdown::code_blocks;
+use crate::syntax::passage::Passage;
+use crate::version::{MISNAMED, Structure, version};
 use crate::{chapter, choices, markdown, plan, workshop};
 
 /// The address of the built-in assignment.
@@ -54,6 +60,42 @@ pub struct Variant {
 }
 
 impl Assignment {
+    /// Asks each block of a text with the seed of its script. The introduction ends at the first heading.
+    fn of_blocks(text: &str) -> Self {
+        let first = code_blocks(text)
+            .first()
+            .map_or(0, |(range, ..)| range.start);
+        let (introduction, text) = text.split_at(text[..first].find("\n#").unwrap_or_default());
+        let (mut questions, mut structures, mut from) = (Vec::new(), Vec::new(), 0);
+        for (range, _, lines) in code_blocks(text) {
+            let Block {
+                options,
+                question,
+                script,
+            } = block::read(&Passage::new(&lines, 0));
+            let settings = options.iter().map(|line| (&*line.word, line.value.text()));
+            structures.push(Structure::new(settings, &question, script.text()).text());
+            questions.push(Exercise {
+                chapter: None,
+                before: text[from..range.start].to_owned(),
+                block: lines,
+                after: String::new(),
+                variants: vec![Variant {
+                    seed: None,
+                    right: Vec::new(),
+                }],
+            });
+            from = range.end;
+        }
+        Self {
+            version: version(questions.len(), 1, &structures),
+            introduction: introduction.to_owned(),
+            closing: text[from..].to_owned(),
+            draw: questions.len(),
+            questions,
+        }
+    }
+
     /// The questions of this and each earlier version of the page `own`, and the text below them.
     pub(crate) fn html(&self, own: &Source, contents: &Contents) -> String {
         let versions = std::iter::once(self).chain(&own.earlier);
@@ -67,8 +109,14 @@ impl Assignment {
     /// The template from which the page draws a student's questions.
     fn template(&self, own: &Source, contents: &Contents) -> String {
         let Self { version, draw, .. } = self;
+        let (named, behaviour, seen) = MISNAMED;
+        let alias = if version == seen {
+            format!(" data-alias=\"{named} {behaviour}\"")
+        } else {
+            String::new()
+        };
         let mut template =
-            format!("<template data-edition=\"{version}\" data-questions=\"{draw}\">");
+            format!("<template data-edition=\"{version}\" data-questions=\"{draw}\"{alias}>");
         for (number, exercise) in (1..).zip(&self.questions) {
             let variants =
                 serde_json::to_string(&exercise.variants).expect("variants are plain data");
@@ -121,37 +169,26 @@ pub(crate) fn asked(block: &str, is_shuffled: bool) -> String {
 }
 
 /// This project's site is built without the simulator, which the tool needs to prepare an assignment. So each block of
-/// the second examination stands alone and has one seed, its cluster supplies the key, and the head names the version.
-/// A test holds that version against the tool's.
+/// the second examination stands alone and has one seed, and its cluster supplies the key.
 pub(crate) fn prepare_second_examination(contents: &mut Contents) -> Result<()> {
     let mut chapters = contents.chapters.iter_mut();
     let Some(source) = chapters.find(|source| source.name == SECOND_EXAMINATION) else {
         return Ok(());
     };
-    let version = chapter::field(&source.text, "version")
-        .context("the second examination has no `version`")?;
-    let text = &source.text[chapter::read(&source.text).1..];
-    let (introduction, text) = text.split_at(text.find("\n#").unwrap_or_default());
-    let (mut questions, mut from) = (Vec::new(), 0);
-    for (range, _, block) in code_blocks(text) {
-        questions.push(Exercise {
-            chapter: None,
-            before: text[from..range.start].to_owned(),
-            block,
-            after: String::new(),
-            variants: vec![Variant {
-                seed: None,
-                right: Vec::new(),
-            }],
-        });
-        from = range.end;
+    let today = Assignment::of_blocks(&source.text[chapter::read(&source.text).1..]);
+    let released = contents.folder.join("released");
+    // The page keeps each released version once, so that its links and stored answers open.
+    for file in files_below(&released).iter().rev() {
+        let mut chapters: BTreeMap<String, Vec<String>> =
+            serde_json::from_slice(&fs::read(released.join(file))?).context(file.clone())?;
+        if let Some(pieces) = chapters.remove(SECOND_EXAMINATION) {
+            let earlier = Assignment::of_blocks(&pieces.join("\n\n"));
+            let is_same = |other: &Assignment| other.version == earlier.version;
+            if !is_same(&today) && !source.earlier.iter().any(is_same) {
+                source.earlier.push(earlier);
+            }
+        }
     }
-    source.assignment = Some(Assignment {
-        version: version.text(),
-        introduction: introduction.to_owned(),
-        closing: text[from..].to_owned(),
-        draw: questions.len(),
-        questions,
-    });
+    source.assignment = Some(today);
     Ok(())
 }

@@ -6,6 +6,7 @@
 // These modules are public only for the command-line tool.
 pub mod edition;
 pub mod syntax;
+pub mod version;
 
 mod addresses;
 mod assignment;

@@ -3,6 +3,8 @@
 use quorumscope_core::script::limits::{MAX_CHOICES, MAX_TEXT};
 use quorumscope_core::script::{Error, parse_duration};
 use quorumscope_core::time::Duration;
+pub use quorumscope_site::syntax::choice::Choice;
+use quorumscope_site::syntax::choice::{after_if, reasoned};
 
 use super::block::{LOST, Line};
 use super::passage::Passage;
@@ -55,17 +57,6 @@ pub enum When {
     If(Passage),
 }
 
-/// An answer.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Choice {
-    /// What it says.
-    pub text: Passage,
-    /// When it is right; none if the line does not say.
-    pub condition: Option<Passage>,
-    /// The explanation of why this answer is right or wrong.
-    pub because: Passage,
-}
-
 /// Reads the lines of a question; none if there are none.
 pub fn read(lines: &[Line]) -> Option<Question> {
     let first = lines.first()?;
@@ -88,7 +79,7 @@ pub fn read(lines: &[Line]) -> Option<Question> {
                 question.is_task = line.word == "task";
                 question.text = said;
             }
-            "choice" => question.choices.push(choice(said, &rest)),
+            "choice" => question.choices.push(Choice::read(&line.value)),
             "hint" | LOST => question.hints.push(Hint {
                 text: said,
                 when: after_if(&rest).map_or_else(
@@ -112,58 +103,6 @@ pub fn read(lines: &[Line]) -> Option<Question> {
         }
     }
     Some(question)
-}
-
-/// The words that mark a choice, and the conditions that they stand for.
-const MARKS: [(&str, &str); 2] = [("right", "true"), ("wrong", "false")];
-
-impl Choice {
-    /// Whether the author decides if this choice is right, and not the cluster.
-    pub(crate) fn is_marked(&self) -> bool {
-        self.mark().is_some()
-    }
-
-    /// `true` for the mark `right`, and `false` for `wrong`.
-    pub(crate) fn mark(&self) -> Option<bool> {
-        self.condition.as_ref()?.text().parse().ok()
-    }
-}
-
-/// Reads what follows the text of a choice: a mark or `if CONDITION`, and then `because TEXT`.
-fn choice(text: Passage, rest: &Passage) -> Choice {
-    let (rule, because) = reasoned(rest);
-    let word = rule.text().split('#').next().unwrap_or_default().trim();
-    let constant = MARKS.iter().find(|(mark, _)| *mark == word);
-    let constant = constant.map(|(_, constant)| Passage::new(constant, rule.start()));
-    let condition = constant.or_else(|| Some(after_if(&rule)?.trimmed()));
-    Choice {
-        text,
-        condition,
-        because,
-    }
-}
-
-/// What follows `if`.
-fn after_if(rest: &Passage) -> Option<Passage> {
-    let words = rest.text();
-    let condition = words
-        .strip_prefix("if")
-        .filter(|rest| rest.starts_with(char::is_whitespace))?;
-    Some(rest.part(words.len() - condition.len()..words.len()))
-}
-
-/// `CONDITION because TEXT`.
-fn reasoned(rest: &Passage) -> (Passage, Passage) {
-    let words = rest.text();
-    let reason = words.match_indices("because").find(|(at, word)| {
-        let (before, after) = (&words[..*at], &words[at + word.len()..]);
-        before.ends_with(char::is_whitespace) && after.starts_with(char::is_whitespace)
-    });
-    let Some((at, word)) = reason else {
-        return (rest.trimmed(), Passage::default());
-    };
-    let said = rest.part(at + word.len()..words.len()).trimmed();
-    (rest.part(0..at).trimmed(), quoted(&said).0)
 }
 
 /// Points out a hint whose delay cannot be read. The page gives such a hint the default delay. Stored courses must keep

@@ -240,22 +240,68 @@ fn every_question_and_task_of_release_0_1_2_keeps_its_score() {
     );
 }
 
-/// Students' links carry this version. A change to a script or a condition needs a page with another name.
+/// A link to the second examination, with all answers right.
+fn second_examination(version: &str, behaviour: u32) -> Value {
+    json!({
+        "assignment": SECOND_EXAMINATION, "edition": version, "behaviour": behaviour, "number": 7, "name": "A",
+        "seeds": vec![Value::Null; 16], "answers": [1, 1, 0, 1, 1, 2, 0, 1, 1, 2, 1, 1, 1, 2, 1, 1],
+    })
+}
+
 #[test]
-fn the_second_examination_keeps_its_version_and_is_graded_without_a_folder() {
-    let version = values(html(SECOND_EXAMINATION), "data-edition")[0];
-    assert_eq!(version, "b5f6448f");
-    let hand_ins = [[1, 1, 0, 1, 1, 2, 0, 1, 1, 2, 1, 1, 1, 2, 1, 1], [0; 16]].map(|answers| {
-        json!({
-            "assignment": SECOND_EXAMINATION, "edition": version, "behaviour": BEHAVIOUR, "number": 7, "name": "A",
-            "seeds": vec![Value::Null; 16], "answers": answers,
-        })
-    });
+fn the_second_examination_is_graded_without_a_folder() {
+    let right = second_examination(
+        values(html(SECOND_EXAMINATION), "data-edition")[0],
+        BEHAVIOUR,
+    );
+    let mut wrong = right.clone();
+    wrong["answers"] = json!(vec![0; 16]);
+    let hand_ins = [right, wrong];
     for options in [
         "",
         "--assignment second-examination",
         "--course all-questions",
     ] {
         assert_eq!(scores(options, &hand_ins), ["16", "2"]);
+    }
+}
+
+#[test]
+fn each_link_to_the_second_examination_gets_the_questions_that_its_student_saw() {
+    let page = html(SECOND_EXAMINATION);
+    let versions = values(page, "<template data-edition");
+    for (version, behaviour, question) in [
+        (versions[0], BEHAVIOUR, "within 100 ms"),
+        ("3139ba13", 18, "within 100 ms"),
+        ("b5f6448f", 18, "within 100 ms"),
+        ("b5f6448f", 17, "within 300 ms"),
+    ] {
+        let link = encode(&second_examination(version, behaviour).to_string());
+        let graded = output(
+            &mut command("grade - --questions"),
+            &format!("a.html#hand-in={link}"),
+        );
+        let is_right = graded.out.matches("1 of 1 right").count() == 16;
+        assert!(
+            is_right && graded.out.contains(&format!("S1 answer {question}")),
+            "{graded:?}"
+        );
+        let marks = [
+            format!("data-alias=\"{version} {behaviour}\""),
+            format!("data-edition=\"{version}\""),
+        ];
+        let mut templates = marks
+            .iter()
+            .filter_map(|mark| page[page.find("<template")?..].split_once(mark));
+        let (template, _) = templates
+            .next()
+            .unwrap()
+            .1
+            .split_once("</template>")
+            .unwrap();
+        assert!(
+            template.contains(&format!("S1 answer {question}")),
+            "{version}"
+        );
     }
 }

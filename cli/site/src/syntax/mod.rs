@@ -4,6 +4,7 @@
 
 pub mod block;
 pub mod chapter;
+pub mod choice;
 pub mod front_matter;
 pub mod markdown;
 pub mod passage;

@@ -4,6 +4,7 @@
 //! conditions are unchanged.
 
 use quorumscope_core::script::limits::MAX_CHOICES;
+use quorumscope_site::version::{Criterion, Structure};
 
 /// The most keys that are tried. A checksum has 32 bits, so one in 40,000 full searches finds a key by chance.
 const MAX_KEYS: usize = 100_000;
@@ -11,57 +12,19 @@ const MAX_KEYS: usize = 100_000;
 /// The most text that one search hashes.
 const MAX_BYTES: usize = 2_000_000_000;
 
-/// What decides whether a choice is right.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Criterion {
-    Mark(bool),
-    Condition(String),
-}
-
-/// All of a question that a score depends on.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Structure {
-    /// The settings and lines that make its run.
-    pub(super) run: String,
-    pub(super) choices: Vec<Criterion>,
-}
-
-impl Structure {
-    /// The question's part of the text whose checksum is the version.
-    pub(super) fn text(&self) -> String {
-        let choices = self.choices.iter().map(|choice| match choice {
-            Criterion::Mark(true) => "true",
-            Criterion::Mark(false) => "false",
-            Criterion::Condition(condition) => condition,
-        });
-        format!(
-            "{}\n--\n{}",
-            self.run,
-            choices.collect::<Vec<_>>().join("\n")
-        )
-    }
-
-    /// The indexes of the choices that have a mark.
-    pub(super) fn marked(&self, mark: bool) -> Vec<usize> {
-        (0..self.choices.len())
-            .filter(|index| self.choices[*index] == Criterion::Mark(mark))
-            .collect()
-    }
-
-    /// The same question under every other marking.
-    fn other_markings(&self) -> impl Iterator<Item = Self> {
-        let mut marked = [self.marked(true), self.marked(false)].concat();
-        marked.truncate(MAX_CHOICES);
-        (1..1_usize << marked.len()).map(move |flips| {
-            let mut other = self.clone();
-            for (bit, index) in marked.iter().enumerate() {
-                if let Criterion::Mark(mark) = &mut other.choices[*index] {
-                    *mark ^= (flips >> bit) & 1 == 1;
-                }
+/// The same question under every other marking.
+fn other_markings(question: &Structure) -> impl Iterator<Item = Structure> {
+    let mut marked = [question.marked(true), question.marked(false)].concat();
+    marked.truncate(MAX_CHOICES);
+    (1..1_usize << marked.len()).map(move |flips| {
+        let mut other = question.clone();
+        for (bit, index) in marked.iter().enumerate() {
+            if let Criterion::Mark(mark) = &mut other.choices[*index] {
+                *mark ^= (flips >> bit) & 1 == 1;
             }
-            other
-        })
-    }
+        }
+        other
+    })
 }
 
 /// The questions under the marks whose texts satisfy `is_published`. Keys that differ in fewer questions are tried first.
@@ -95,7 +58,7 @@ impl Search<'_> {
             return (self.is_published)(&self.texts).then(|| questions.to_vec());
         }
         for (index, question) in questions.iter().enumerate().skip(first) {
-            for other in question.other_markings() {
+            for other in other_markings(question) {
                 self.keys_left = self.keys_left.checked_sub(1)?;
                 let own = std::mem::replace(&mut self.texts[index], other.text());
                 if let Some(mut found) = self.vary(index + 1, changes - 1) {

@@ -12,14 +12,13 @@ use std::ops::RangeInclusive;
 use std::path::Path;
 
 use quorumscope_core::history::BEHAVIOUR;
+use quorumscope_site::version::{Structure, seen_version, version};
 use quorumscope_site::{self as site, Contents, Draw, Exercise, Files, Source};
 
-use super::examination::checksum;
 use crate::document::chapter;
 use crate::document::question::Question;
 use crate::{course, source};
 pub(crate) use hand_in::{Graded, HandIn, Options};
-use key::Structure;
 use questions::Extracted;
 use released::Release;
 pub(crate) use released::archive;
@@ -209,10 +208,11 @@ impl Assignment {
         let mut versions = BTreeSet::new();
         drafts.retain(|draft| versions.insert(draft.version().to_owned()));
         let mut drafts = drafts.into_iter();
-        let draft = if versions.contains(&hand_in.edition) {
-            drafts.find(|draft| draft.version() == hand_in.edition)
+        let seen = seen_version(&hand_in.assignment, &hand_in.edition, hand_in.behaviour);
+        let draft = if versions.contains(seen) {
+            drafts.find(|draft| draft.version() == seen)
         } else {
-            drafts.find_map(|draft| draft.corrected_from(&hand_in.edition))
+            drafts.find_map(|draft| draft.corrected_from(seen))
         };
         draft.ok_or(other_version)?.run()
     }
@@ -259,11 +259,6 @@ pub(crate) fn notes_of(file: &Path) -> Vec<String> {
         Some(Assignment::of(source, &contents).ok()??.notes)
     };
     notes().unwrap_or_default()
-}
-
-/// The version of an assignment, from the text of each question's structure.
-fn version(draw: usize, seeds: usize, structures: &[String]) -> String {
-    checksum(&format!("{draw} {seeds}\n{}", structures.join("\n\n")))
 }
 
 fn place(source: &Source, at: usize) -> String {

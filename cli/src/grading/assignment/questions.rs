@@ -5,13 +5,12 @@ use std::path::Path;
 
 use pulldown_cmark::{Event, Tag};
 use quorumscope_core::script::limits::MAX_SCRIPT_BYTES;
+use quorumscope_site::version::Structure;
 use quorumscope_site::{Exercise, Source};
 
-use super::key::{Criterion, Structure};
 use super::place;
 use crate::document::passage::Passage;
-use crate::document::question::Question;
-use crate::document::{Document, Figure, Format, block, chapter, settings};
+use crate::document::{Document, Figure, Format, block, chapter};
 use crate::source::read_path;
 use quorumscope_site::syntax::markdown;
 
@@ -215,10 +214,13 @@ fn locate(source: &Source, folder: &Path) -> Result<Vec<Located>, String> {
                 .map_err(|error| format!("{place}: {}: {error}", src.text()))?,
             None => figure.script.text().trim().to_owned(),
         };
+        let asked = block::read(&Passage::new(lines, 0)).question;
+        let settings =
+            (figure.settings.iter()).map(|setting| (&*setting.name, setting.value.text()));
         let exercise = Exercise {
             chapter: None,
             before: String::new(),
-            block: merge(figure, lines, &script),
+            block: merge(figure, &asked, &script),
             after: String::new(),
             variants: Vec::new(),
         };
@@ -229,7 +231,7 @@ fn locate(source: &Source, folder: &Path) -> Result<Vec<Located>, String> {
                 seed: figure
                     .setting("seed")
                     .and_then(|seed| seed.text().parse().ok()),
-                structure: structure(figure, question, &script),
+                structure: Structure::new(settings, &asked, &script),
                 may_vary: varying.contains(&id_of(index)),
                 is_built_in: source.is_built_in,
             },
@@ -268,8 +270,8 @@ fn varying(source: &Source, ids: &[String]) -> Result<Vec<String>, String> {
     named.collect()
 }
 
-/// One block with the settings and the script of a figure, and the question of the block `asking`.
-fn merge(figure: &Figure, asking: &str, script: &str) -> String {
+/// One block with the settings and the script of a figure, and the lines of a question.
+fn merge(figure: &Figure, question: &[block::Line], script: &str) -> String {
     const LEFT_OUT: [&str; 5] = ["id", "seed", "src", "autoplay", "paused"];
     let kept = figure
         .settings
@@ -283,67 +285,7 @@ fn merge(figure: &Figure, asking: &str, script: &str) -> String {
         .collect();
     // Settings of the header count as options only before an option of the figure.
     lines.push("paused".to_owned());
-    let question = block::read(&Passage::new(asking, 0)).question;
     let question = question.iter().filter(|line| line.word != "in");
     lines.extend(question.map(|line| format!("{} {}", line.word, line.value.text())));
     format!("{}\n\n{script}\n", lines.join("\n"))
-}
-
-/// The settings, lines and conditions of a question, without their wording, layout and comments.
-fn structure(figure: &Figure, question: &Question, script: &str) -> Structure {
-    let kept = figure
-        .settings
-        .iter()
-        .filter(|setting| setting.name == "start" || settings::header(&setting.name));
-    let mut settings: Vec<_> = kept
-        .map(|setting| format!("{} {}", setting.name, setting.value.text()))
-        .collect();
-    settings.sort();
-    let choices = question
-        .choices
-        .iter()
-        .filter_map(|choice| match choice.mark() {
-            Some(mark) => Some(Criterion::Mark(mark)),
-            None => significant(choice.condition.as_ref()?.text()).map(Criterion::Condition),
-        });
-    let sections: [Vec<&str>; 4] = [
-        settings.iter().map(String::as_str).collect(),
-        script.lines().collect(),
-        // A task's `run` lines are only a sample solution.
-        question
-            .runs
-            .iter()
-            .filter(|_| !question.is_task)
-            .map(Passage::text)
-            .collect(),
-        question.until.iter().map(Passage::text).collect(),
-    ];
-    let sections = sections.map(|lines| {
-        lines
-            .into_iter()
-            .filter_map(significant)
-            .collect::<Vec<_>>()
-            .join("\n")
-    });
-    Structure {
-        run: sections.join("\n--\n"),
-        choices: choices.collect(),
-    }
-}
-
-/// The words of a line before its comment, unless it only speaks to the reader or names a run.
-fn significant(line: &str) -> Option<String> {
-    let mut is_quoted = false;
-    let words = line.split_whitespace().take_while(|word| {
-        let is_comment = !is_quoted && word.starts_with('#');
-        is_quoted ^= word.replace("\\\"", "").matches('"').count() % 2 == 1;
-        !is_comment
-    });
-    let words: Vec<_> = words.collect();
-    match words[..] {
-        [] | ["say" | "title", ..] => None,
-        ["---", ..] => Some("---".to_owned()),
-        ["pause", text, ..] if text.starts_with('"') => Some("pause".to_owned()),
-        _ => Some(words.join(" ")),
-    }
 }

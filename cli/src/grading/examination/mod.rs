@@ -12,7 +12,6 @@ pub(crate) use hand_in::wrong_questions;
 pub use hand_in::{Answer, HandIn, Situations};
 pub(crate) use links::{Link, find_links};
 pub(crate) use quorumscope_core::history::TaskMark as Mark;
-pub(crate) use quorumscope_site::edition::checksum;
 use quorumscope_site::edition::{self, Edition};
 pub use situation::Situation;
 
