@@ -472,7 +472,7 @@ function reloadAtTop() {
 // The name, and the link that holds it with the answers.
 function handIn() {
   const form = made("form", "", { className: "hand-in" });
-  const name = made("input", "", { value: sheet.name, autocomplete: "name", required: true });
+  const name = made("input", "", { value: sheet.name, autocomplete: "name", required: true, pattern: ".*\\S.*", title: "Type your name." });
   const label = made("label", "Your name ");
   const said = made("p", "", { role: "status" });
   const link = made("input", "", { readOnly: true, hidden: true, ariaLabel: "The link to hand in" });
