@@ -7,6 +7,8 @@ use super::yaml::Node;
 use super::{Project, relative};
 use crate::links::joined;
 
+pub(super) const FILES: [&str; 2] = ["mkdocs.yml", "mkdocs.yaml"];
+
 /// The lines that MkDocs puts before those of `exclude_docs`.
 const DEFAULT_EXCLUSIONS: [&str; 2] = [".*", "/templates/"];
 
@@ -30,7 +32,7 @@ const HIDING_WORDS: [&str; 12] = [
 const HARMLESS_PLUGINS: [&str; 2] = ["exclude-search", "exclude-unused-files"];
 
 pub(super) fn read(project: &mut Project<'_>) -> Result<(), String> {
-    let Some(file) = project.find(&["mkdocs.yml", "mkdocs.yaml"]) else {
+    let Some(file) = project.find(&FILES) else {
         return Ok(());
     };
     let layers = inherited(project, file.clone())?;
@@ -76,10 +78,8 @@ pub(super) fn read(project: &mut Project<'_>) -> Result<(), String> {
     }
     // MkDocs merges the plugins of an inherited file if they are a mapping, so those of every file count.
     for layer in &layers {
-        for (name, options) in layer.get("plugins")?.map_or(Ok(Vec::new()), Node::named)? {
-            let patterns = of_plugin(name, options.unwrap_or(&Node::default()))?;
-            project.add(docs, move |file| excluding(&patterns, file.path));
-        }
+        let patterns = of_plugins(layer)?;
+        project.add(docs, move |file| excluding(&patterns, file.path));
     }
     Ok(())
 }
@@ -105,6 +105,18 @@ fn inherited(project: &Project<'_>, mut file: PathBuf) -> Result<Vec<Node>, Stri
     }
 }
 
+/// The patterns that the `plugins` in some settings exclude.
+fn of_plugins(settings: &Node) -> Result<Vec<Pattern>, String> {
+    let mut patterns = Vec::new();
+    for (name, options) in settings
+        .get("plugins")?
+        .map_or(Ok(Vec::new()), Node::named)?
+    {
+        patterns.extend(of_plugin(name, options.unwrap_or(&Node::default()))?);
+    }
+    Ok(patterns)
+}
+
 /// The patterns that a plugin excludes.
 fn of_plugin(name: &Node, options: &Node) -> Result<Vec<Pattern>, String> {
     let unsupported = |place: &str, what: &str| {
@@ -122,6 +134,11 @@ fn of_plugin(name: &Node, options: &Node) -> Result<Vec<Pattern>, String> {
                 .map(|glob| Pattern::fnmatch(glob.text()?, &glob.place()))
                 .collect()
         }
+        "group" => of_plugins(options),
+        "meta" => match options.get("meta_file")? {
+            Some(file) if file.text()? != ".meta.yml" => unsupported(&file.place(), "`meta_file`"),
+            _ => Ok(Vec::new()),
+        },
         "blog" => match options.get("draft_if_future_date")? {
             Some(flag) if flag.boolean()? => unsupported(&flag.place(), "`draft_if_future_date`"),
             _ => Ok(Vec::new()),

@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use crate::chapter;
-use crate::folder::{Folder, ancestors};
+use crate::folder::{Folder, ancestors, split};
 use yaml::Node;
 
 /// The rules of all generators whose settings lie in a course's folder, above it or below it.
@@ -62,7 +62,7 @@ impl Exclusions {
             ..Self::default()
         };
         let settings = folder.files.iter().map(String::as_str);
-        let settings = settings.filter(|path| path.ends_with("/mkdocs.yml"));
+        let settings = settings.filter(|path| mkdocs::FILES.contains(&split(path).1));
         let below = folder.notes().chain(settings).flat_map(ancestors);
         let below: BTreeSet<_> = below.map(|path| root.join(path)).collect();
         let above = exclusions.root.ancestors().skip(1).map(Path::to_owned);

@@ -106,10 +106,12 @@ impl IgnoreList {
                 _ => text.push(letter),
             }
         }
+        let is_negated = line.starts_with('!');
         self.0.push(Line {
             pattern: Pattern::compile(&text, place)?,
-            is_negated: line.starts_with('!'),
-            is_for_folders: line.ends_with('/'),
+            is_negated,
+            // Unlike Git, MkDocs also excludes the files directly in `a` by the line `a/**/`.
+            is_for_folders: line.ends_with('/') && (is_negated || !line.ends_with("/**/")),
         });
         Ok(())
     }

@@ -110,6 +110,17 @@ fn mkdocs_inherits_exclusions_and_has_plugins_for_them() {
 }
 
 #[test]
+fn mkdocs_excludes_through_a_group_of_plugins_and_from_a_folder_of_settings() {
+    let group = "plugins: [{group: {plugins: [{exclude: {glob: b.md}}]}}]";
+    assert_site("docs", &[("mkdocs.yml", group)], "b.md", "a.md");
+    let settings = [(
+        "config/mkdocs.yaml",
+        "docs_dir: ../docs\nexclude_docs: keys/**/",
+    )];
+    assert_site("", &settings, "docs/keys/a.md", "docs/a.md");
+}
+
+#[test]
 fn jekyll_excludes_by_pattern_and_by_beginning_unless_it_includes() {
     let settings = "exclude: [\n  \"*-solution.md\", solutions/*,\n  ./exam, keys/, README.md, kept.md\n]\ninclude: [solutions/first.md, open-solution.md, kept.md, _files]";
     assert_site(
