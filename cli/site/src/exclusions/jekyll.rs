@@ -152,11 +152,10 @@ impl Site {
         let paths = [file.path, in_collections.unwrap_or(file.path)];
         let is_post = file.path.split('/').any(|name| name == "_posts");
         let kind = collection.map_or(if is_post { "posts" } else { "pages" }, |own| &own.label);
-        if let Some(why) = paths.iter().find_map(|path| self.excluding(path)) {
-            return Some(why);
-        }
-        if file.text.is_none() {
-            return self.hiding_name(file.path_in_course, kind);
+        let why = paths.iter().find_map(|path| self.excluding(path));
+        let why = why.or_else(|| self.hiding_name(file.path_in_course, kind));
+        if why.is_some() || file.text.is_none() {
+            return why;
         }
         let field = |name| {
             let own = file
@@ -207,8 +206,9 @@ impl Site {
     fn hiding_name(&self, path: &str, kind: &str) -> Option<String> {
         let mut names = path
             .split('/')
-            .filter(|name| name.starts_with(['.', '_', '#', '~']));
-        let name = names.find(|name| name[1..] != *kind && !self.includes(name))?;
+            .filter(|name| name.starts_with(['.', '_', '#', '~']) || name.ends_with('~'));
+        let name =
+            names.find(|name| name.strip_prefix('_') != Some(kind) && !self.includes(name))?;
         Some(format!("`include` in {} does not name `{name}`", self.file))
     }
 

@@ -39,7 +39,7 @@ struct File<'a> {
     path: &'a str,
     /// Its path from the course's folder.
     path_in_course: &'a str,
-    /// Its Markdown, if it would get a page.
+    /// Its text, if it is a page.
     text: Option<&'a str>,
 }
 
@@ -102,7 +102,15 @@ impl Exclusions {
         // Where names ignore case, a link may spell a file differently than the rule that excludes it.
         let stored = relative(&self.root.join(path).canonicalize().ok()?, &self.root);
         let stored = stored.filter(|stored| stored.to_lowercase() == path.to_lowercase());
-        self.judge(stored.as_deref().unwrap_or(path), None)
+        let path = stored.as_deref().unwrap_or(path);
+        // For Jekyll, HTML with front matter is a page, which may be unpublished.
+        if matches!(path.rsplit_once('.'), Some((_, "html" | "htm")))
+            && let Ok(bytes) = std::fs::read(self.root.join(path))
+            && bytes.starts_with(b"---")
+        {
+            return self.of_page(path, &String::from_utf8_lossy(&bytes));
+        }
+        self.judge(path, None)
     }
 
     fn judge(&self, path_in_course: &str, text: Option<&str>) -> Option<String> {

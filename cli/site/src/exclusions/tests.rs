@@ -121,6 +121,19 @@ fn mkdocs_excludes_through_a_group_of_plugins_and_from_a_folder_of_settings() {
 }
 
 #[test]
+fn jekyll_skips_special_names_and_unpublished_html() {
+    let settings = "defaults: [{scope: {path: keys}, values: {published: false}}]";
+    let files = [
+        ("_config.yml", settings),
+        ("links.md", "[b](b.html) [c](keys/c.html) [d](d.html)"),
+        ("b.html", "---\npublished: false\n---\nSECRET"),
+        ("keys/c.html", "---\ntitle: C\n---\nSECRET"),
+        ("d.html", "---\ntitle: D\n---\nWANTED"),
+    ];
+    assert_site("", &files, "#c.md ~old/c.md c.txt~ old~/c.md", "a.md");
+}
+
+#[test]
 fn jekyll_excludes_by_pattern_and_by_beginning_unless_it_includes() {
     let settings = "exclude: [\n  \"*-solution.md\", solutions/*,\n  ./exam, keys/, README.md, kept.md\n]\ninclude: [solutions/first.md, open-solution.md, kept.md, _files]";
     assert_site(
