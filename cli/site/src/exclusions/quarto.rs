@@ -8,6 +8,7 @@ use std::path::Path;
 use super::Project;
 use super::pattern::{Pattern, excluding};
 use super::yaml::Node;
+use crate::folder::{markdown_stem, split};
 use crate::links::joined;
 
 /// The settings that name the pages of a book.
@@ -29,16 +30,19 @@ pub(super) fn read(project: &mut Project<'_>) -> Result<(), String> {
         return Ok(());
     };
     let layers = layers(project, &file)?;
-    let (mut excluded, mut is_book) = (Vec::new(), false);
+    let (mut excluded, mut resources, mut is_book) = (Vec::new(), Vec::new(), false);
     for Layer {
         settings,
         is_active,
     } in &layers
     {
-        for list in ["project.render", "project.resources"] {
+        for (list, patterns) in [
+            ("project.render", &mut excluded),
+            ("project.resources", &mut resources),
+        ] {
             for item in settings.list(list)? {
                 if let Some(text) = item.text()?.strip_prefix('!') {
-                    excluded.push(anywhere(text, &item.place())?);
+                    patterns.push(anywhere(text, &item.place())?);
                 }
             }
         }
@@ -55,7 +59,14 @@ pub(super) fn read(project: &mut Project<'_>) -> Result<(), String> {
         let kind = settings.get("project.type")?.map_or(Ok(""), Node::text)?;
         is_book |= *is_active && kind.contains("book");
     }
-    project.add("", move |file| excluding(&excluded, file.path));
+    project.add("", move |file| {
+        let stem = markdown_stem(split(file.path).1);
+        excluding(&excluded, file.path).or_else(|| match stem {
+            Some("README") => Some("Quarto renders no README".to_owned()),
+            Some(_) => None,
+            None => excluding(&resources, file.path),
+        })
+    });
     publish_only(project, &layers, if is_book { chapters } else { targets })
 }
 
@@ -169,7 +180,7 @@ fn chapters(settings: &Node) -> Listed {
             continue;
         };
         let paths = list.texts().into_iter();
-        for path in paths.filter(|text| crate::folder::markdown_stem(text).is_some()) {
+        for path in paths.filter(|text| markdown_stem(text).is_some()) {
             first_place.get_or_insert_with(|| list.place());
             patterns.push(Pattern::glob(
                 &glob::Pattern::escape(&joined("", path)),

@@ -221,6 +221,17 @@ metadata-files: [more.yml]";
 }
 
 #[test]
+fn quarto_renders_no_readme_and_its_resources_do_not_choose_pages() {
+    let settings = [("_quarto.yml", "project: {resources: ['!*.qmd']}")];
+    assert_site(
+        "",
+        &settings,
+        "README.md week/README.qmd",
+        "a.qmd week/a.md",
+    );
+}
+
+#[test]
 fn every_profile_of_quarto_excludes_but_only_the_default_adds() {
     for profile in [
         "default: student",
