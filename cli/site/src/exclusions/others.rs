@@ -5,26 +5,31 @@ use super::yaml::Node;
 use super::{Project, boolean, relative};
 use crate::links;
 
-/// The files of generators whose settings are code or are not read, and the settings in them that exclude pages.
-const UNSUPPORTED: [(&str, &str); 8] = [
-    ("_bookdown.yml", "rmd_files"),
-    ("_config.toml", "exclude published collections"),
-    ("_config.yml", "exclude_patterns only_build_toc_files"),
-    ("conf.py", "exclude_patterns"),
+/// The generators whose settings are code or are not read: the stems and the endings of their files, and the settings
+/// that exclude pages.
+const UNSUPPORTED: [(&str, &str, &str); 8] = [
+    ("_bookdown", "yml", "rmd_files"),
+    ("_config", "toml", "exclude published collections"),
+    ("_config", "yml", "exclude_patterns only_build_toc_files"),
+    ("conf", "py", "exclude_patterns include_patterns"),
     (
-        "docusaurus.config.js docusaurus.config.ts",
+        "docusaurus.config",
+        "js mjs cjs ts mts cts",
         "exclude include",
     ),
     (
-        "hugo.toml hugo.yaml config.toml config.yaml",
-        "ignoreFiles excludeFiles",
+        "hugo config config/_default/hugo config/_default/config config/_default/module",
+        "toml yaml yml json",
+        "ignoreFiles excludeFiles includeFiles",
     ),
     (
-        "quartz.config.ts quartz.config.yaml",
-        "ignorePatterns ExplicitPublish",
+        "quartz.config",
+        "ts yaml",
+        "ignorePatterns ExplicitPublish explicit-publish",
     ),
     (
-        ".vitepress/config.js .vitepress/config.mjs .vitepress/config.ts .vitepress/config.mts",
+        ".vitepress/config .vitepress/config/index",
+        "js mjs ts mts",
         "srcExclude",
     ),
 ];
@@ -141,33 +146,66 @@ pub(super) fn obsidian(project: &mut Project<'_>) -> Result<(), String> {
 }
 
 pub(super) fn unsupported(project: &mut Project<'_>) -> Result<(), String> {
-    for (names, settings) in UNSUPPORTED {
-        let Some(file) = project.find(&names.split(' ').collect::<Vec<_>>()) else {
-            continue;
+    for (stems, endings, settings) in UNSUPPORTED {
+        let names = |stem| {
+            endings
+                .split(' ')
+                .map(move |ending| format!("{stem}.{ending}"))
         };
-        for (number, line) in (1..).zip((project.read)(&file)?.lines().map(str::trim)) {
-            let mut words = line.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
-            let setting = words.find(|word| settings.split(' ').any(|name| name == *word));
-            if let Some(setting) = setting.filter(|_| !excludes_nothing(line)) {
+        let files = stems.split(' ').flat_map(names);
+        for file in files.filter_map(|name| project.find(&[&name])) {
+            if let Some((line, setting)) = first_exclusion(&(project.read)(&file)?, settings) {
                 let file = file.display();
-                return Err(format!("{file}:{number}: `{setting}` is not supported"));
+                return Err(format!("{file}:{line}: `{setting}` is not supported"));
             }
         }
     }
     Ok(())
 }
 
-/// Whether a line is a comment, switches its setting off, or lists only what gets no page anyway, as Sphinx's template does.
-fn excludes_nothing(line: &str) -> bool {
-    let is_private = |name: &str| name.starts_with(['_', '.']) || matches!(name, "" | "Thumbs.db");
-    let list = line
-        .split_once('[')
-        .and_then(|(_, rest)| rest.strip_suffix(']'));
-    let is_harmless = |list: &str| {
-        list.split(',')
-            .all(|item| is_private(item.trim_matches([' ', '"', '\''])))
+/// The line and the name of the first of some settings by which a text may exclude a page.
+fn first_exclusion<'a>(text: &str, settings: &'a str) -> Option<(usize, &'a str)> {
+    let lines: Vec<_> = text.lines().map(str::trim).collect();
+    let has_mounts = text.contains("mounts");
+    lines.iter().enumerate().find_map(|(index, line)| {
+        let mut words = line
+            .split(|letter: char| !letter.is_alphanumeric() && !matches!(letter, '_' | '-'))
+            .filter(|word| !matches!(*word, "" | "-"));
+        // Since Hugo 0.153, a mount chooses its pages with `files`. That word is too common to count within a line.
+        let of_mount = (has_mounts && words.clone().next() == Some("files")).then_some("files");
+        // Hugo ignores the case of a setting's name.
+        let named = |word: &str| {
+            settings.split(' ').find(|name| {
+                *name == word || (name.ends_with("Files") && name.eq_ignore_ascii_case(word))
+            })
+        };
+        let setting = of_mount.or_else(|| words.find_map(named))?;
+        (!excludes_nothing(&lines[index..])).then_some((index + 1, setting))
+    })
+}
+
+/// Whether the first line is a comment, switches its setting off, or begins a list of files that get no page anyway, as
+/// in the templates of Sphinx and Jupyter Book.
+fn excludes_nothing(lines: &[&str]) -> bool {
+    let code: Vec<_> = lines
+        .iter()
+        .map(|line| line.split(" #").next().unwrap_or(line).trim())
+        .collect();
+    let is_private = |item: &str| {
+        let name = item.trim_matches([' ', '\n', '"', '\'']);
+        name.starts_with(['_', '.']) || matches!(name, "" | "Thumbs.db" | "**.ipynb_checkpoints")
     };
-    line.starts_with(['#', '/', '*'])
-        || line.ends_with(": false")
-        || (line.starts_with("exclude_patterns") && list.is_some_and(is_harmless))
+    let is_harmless = |text: String| {
+        let list = text
+            .split_once('[')
+            .and_then(|(_, rest)| rest.split_once(']'));
+        list.is_some_and(|(list, rest)| {
+            list.split(',').all(is_private) && rest.lines().next().is_none_or(str::is_empty)
+        })
+    };
+    code[0].starts_with(['#', '/', '*'])
+        || code[0].ends_with(": false")
+        || (code[0].starts_with("exclude_patterns")
+            && code[0].contains('[')
+            && is_harmless(code.join("\n")))
 }

@@ -268,8 +268,47 @@ fn git_mdbook_and_obsidian_keep_their_private_pages() {
         ("week/[keys]/own.md", "---\npublish: true\n---\nWANTED"),
     ];
     assert_site("", &vault, "week/[keys]/a.md", "a.md");
-    let sphinx = [("conf.py", "exclude_patterns = ['_build', 'Thumbs.db']")];
-    assert_site("", &sphinx, "", "a.md");
+}
+
+#[test]
+fn settings_that_exclude_no_page_do_not_stop_the_build() {
+    for settings in [
+        ("conf.py", "exclude_patterns = ['_build', 'Thumbs.db']"),
+        ("hugo.toml", "[[module.mounts]]\nsource = 'files'"),
+        ("_config.yml", "title:\tSystems"),
+        ("conf.py", "exclude_patterns = [\n  '_build',\n]  # Output"),
+        (
+            "_config.yml",
+            "exclude_patterns  : [_build, \"**.ipynb_checkpoints\"]\nonly_build_toc_files : false # Off",
+        ),
+    ] {
+        assert_site("", &[settings], "", "a.md");
+    }
+}
+
+#[test]
+fn an_exclusion_that_is_not_read_stops_the_build_under_each_name_of_its_file() {
+    for settings in [
+        ("hugo.yml", "ignoreFiles: [b.md]"),
+        ("config.toml", "ignorefiles = ['b.md']"),
+        ("hugo.json", "{\"ignoreFiles\": [\"b.md\"]}"),
+        ("config/_default/module.toml", "includeFiles = 'a.md'"),
+        ("hugo.toml", "files = ['! b.md']\n[[module.mounts]]"),
+        ("docusaurus.config.mjs", "exclude: ['b.md'],"),
+        ("quartz.config.yaml", "- source: community/explicit-publish"),
+        (".vitepress/config/index.ts", "srcExclude: ['b.md'],"),
+        ("conf.py", "include_patterns = ['a.md']"),
+        ("conf.py", "exclude_patterns = ['_build'] + keys"),
+        ("conf.py", "exclude_patterns = keys\nother = []"),
+        ("conf.py", "exclude_patterns = [\n  '_build',\n  'b.md',\n]"),
+        ("mkdocs.yml", "plugins: [{meta: {meta_file: meta.yml}}]"),
+    ] {
+        let said = build("", &[settings, ("a.md", "")]).expect_err(settings.1);
+        assert!(
+            said.contains(":1: ") && said.contains("not supported"),
+            "{said}"
+        );
+    }
 }
 
 #[test]

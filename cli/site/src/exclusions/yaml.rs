@@ -35,7 +35,9 @@ impl Node {
     /// Reads the first document of a file, which must be a mapping or empty.
     pub(super) fn parse(text: &str, file: &Path) -> Result<Self, String> {
         let place = |line: usize| format!("{}:{line}", file.display());
-        let mut parser = Parser::new_from_str(text);
+        // YAML allows a tab behind a key, but the library refuses it.
+        let text = text.replace(":\t", ": ");
+        let mut parser = Parser::new_from_str(&text);
         // The lists and mappings that have begun, each with its anchor and its tag.
         let mut open: Vec<(Self, usize, Option<Tag>)> = Vec::new();
         let (mut anchors, mut size) = (HashMap::<usize, Self>::new(), 0);
