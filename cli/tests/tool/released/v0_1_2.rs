@@ -43,10 +43,21 @@ fn hand_ins_keep_their_scores() {
         ("class.txt --questions --csv", 0, "questions.csv"),
         ("class-2.txt --csv", 0, "grade-2.csv"),
         ("export.zip --csv", 0, "export.csv"),
-        ("gradebook.csv --keep-columns", 2, "gradebook-graded.csv"),
     ] {
         V0_1_2.assert_grades(&format!("{arguments} --course course"), code, printed);
     }
+}
+
+#[test]
+fn a_gradebook_keeps_its_scores_and_notes_that_its_links_hold_no_keys() {
+    const NOTE: &str = "\"cannot confirm questions 1, 2, 3, because the link does not hold the key that its student saw\"";
+    let line = "grade homework/gradebook.csv --keep-columns --course course";
+    let (code, out, _) = V0_1_2.call(line, None);
+    assert_eq!((code, out.matches(NOTE).count()), (2, 2), "{out}");
+    assert_eq!(
+        out.replace(NOTE, ""),
+        V0_1_2.read("homework/gradebook-graded.csv")
+    );
 }
 
 #[test]
