@@ -472,7 +472,7 @@ function reloadAtTop() {
 // The name, and the link that holds it with the answers.
 function handIn() {
   const form = made("form", "", { className: "hand-in" });
-  const name = made("input", "", { value: sheet.name, autocomplete: "name", required: true });
+  const name = made("input", "", { value: sheet.name, autocomplete: "name", required: true, pattern: ".*\\S.*", title: "Type your name." });
   const label = made("label", "Your name ");
   const said = made("p", "", { role: "status" });
   const link = made("input", "", { readOnly: true, hidden: true, ariaLabel: "The link to hand in" });
@@ -522,7 +522,9 @@ async function start() {
   ({ sheet } = attempt);
   sheet.behaviour ??= attempt.answered ? LAST_UNNAMED_BEHAVIOUR : BEHAVIOUR;
   keep();
-  const pool = questionsOf(editions.get(sheet.edition));
+  // A template's alias is the version and the behaviour of the sheets that answer its questions under another version.
+  const aliased = [...editions.values()].find(({ dataset }) => dataset.alias === `${sheet.edition} ${sheet.behaviour}`);
+  const pool = questionsOf(aliased ?? editions.get(sheet.edition));
   all = draw(pool, sheet).map(({ question, seed }, place) => new Asked(pool[question], seed, place));
   main.querySelector(".part:not([hidden])").append(` · ${NOUN} ${sheet.number}`);
   const sections = all.map(({ section }) => section);

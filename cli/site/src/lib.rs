@@ -6,6 +6,7 @@
 // These modules are public only for the command-line tool.
 pub mod edition;
 pub mod syntax;
+pub mod version;
 
 mod addresses;
 mod assignment;
@@ -14,6 +15,7 @@ mod choices;
 mod colours;
 mod contents;
 mod course;
+mod exclusions;
 mod exercises;
 mod figures;
 mod folder;
@@ -21,7 +23,6 @@ mod links;
 mod manual;
 mod map;
 mod markdown;
-mod mkdocs;
 mod notes;
 mod order;
 mod own;

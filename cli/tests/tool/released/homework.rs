@@ -39,7 +39,6 @@ fn hand_ins_keep_their_scores() {
 }
 
 #[test]
-#[ignore = "runs all built-in questions: cargo xtask test --only native/others"]
 fn hand_ins_that_draw_from_every_question_keep_their_scores() {
     sample::on_all_cores(releases_with("homework/revision.txt"), |release| {
         assert_scores(release, "revision");
@@ -65,7 +64,6 @@ fn each_form_of_a_class_and_of_a_report_keeps_its_scores() {
         ("class.txt --questions --csv", 0, "questions.csv"),
         ("class-2.txt --csv", 0, "grade-2.csv"),
         ("export.zip --csv", 0, "export.csv"),
-        ("gradebook.csv --keep-columns", 2, "gradebook-graded.csv"),
     ] {
         assert_grades(
             release,
@@ -74,6 +72,19 @@ fn each_form_of_a_class_and_of_a_report_keeps_its_scores() {
             printed,
         );
     }
+}
+
+#[test]
+fn a_gradebook_keeps_its_scores_and_notes_that_its_links_hold_no_keys() {
+    const NOTE: &str = "\"cannot confirm questions 1, 2, 3, because the link does not hold the key that its student saw\"";
+    let release = Release::of("f1b7b890");
+    let line = "grade homework/gradebook.csv --keep-columns --course course";
+    let (code, out, _) = release.call(line, None);
+    assert_eq!((code, out.matches(NOTE).count()), (2, 2), "{out}");
+    assert_eq!(
+        out.replace(NOTE, ""),
+        release.read("homework/gradebook-graded.csv")
+    );
 }
 
 #[test]
