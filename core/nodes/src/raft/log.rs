@@ -55,9 +55,11 @@ pub enum Content<P> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Log<P: Clone> {
     base: LogPosition,
+    /// The last entry, or else the base. Nearly every message asks for it, and a search in `entries` is slow.
+    last: LogPosition,
     entries: Vector<Arc<Entry<P>>>,
     /// Where the entries are that hold a configuration, in ascending order.
-    configurations: Vector<Index>,
+    configurations: Vec<Index>,
 }
 
 impl<P: Payload> Entry<P> {
@@ -93,8 +95,9 @@ impl<P: Clone> Log<P> {
     pub fn after(base: LogPosition) -> Self {
         Self {
             base,
+            last: base,
             entries: Vector::new(),
-            configurations: Vector::new(),
+            configurations: Vec::new(),
         }
     }
 
@@ -109,23 +112,18 @@ impl<P: Clone> Log<P> {
     }
 
     /// The index of the last entry; the base's when there is none.
-    pub fn last_index(&self) -> Index {
-        Index::new(self.base.index.number() + self.entries.len() as u64)
+    pub const fn last_index(&self) -> Index {
+        self.last.index
     }
 
     /// The term of the last entry; the base's when there is none.
-    pub fn last_term(&self) -> Term {
-        self.entries
-            .last()
-            .map_or(self.base.term, |entry| entry.term)
+    pub const fn last_term(&self) -> Term {
+        self.last.term
     }
 
     /// Term and index of the last entry, which is all that elections compare (Raft §5.4.1).
-    pub fn last_position(&self) -> LogPosition {
-        LogPosition {
-            term: self.last_term(),
-            index: self.last_index(),
-        }
+    pub const fn last_position(&self) -> LogPosition {
+        self.last
     }
 
     /// The entry at `index`.
@@ -137,10 +135,10 @@ impl<P: Clone> Log<P> {
     /// The term of the entry at `index`, which may be the base; `None` before it and past the
     /// last.
     pub fn term_at(&self, index: Index) -> Option<Term> {
-        if index == self.base.index {
+        if index >= self.last.index {
+            (index == self.last.index).then_some(self.last.term)
+        } else if index == self.base.index {
             Some(self.base.term)
-        } else if index == self.last_index() {
-            Some(self.last_term())
         } else {
             self.get(index).map(|entry| entry.term)
         }
@@ -186,8 +184,12 @@ impl<P: Clone> Log<P> {
             let entry = entry.into();
             debug_assert_eq!(entry.index, self.last_index().next(), "a gap in the log");
             if let Content::Configuration(_) = entry.content {
-                self.configurations.push_back(entry.index);
+                self.configurations.push(entry.index);
             }
+            self.last = LogPosition {
+                term: entry.term,
+                index: self.last.index.next(),
+            };
             self.entries.push_back(entry);
         }
     }
@@ -197,10 +199,10 @@ impl<P: Clone> Log<P> {
         let kept = from.number().saturating_sub(self.first_index().number()) as usize;
         if kept < self.entries.len() {
             self.entries.truncate(kept);
+            let last = self.entries.last();
+            self.last = last.map_or(self.base, |entry| entry.position());
         }
-        while self.configurations.last().is_some_and(|at| *at >= from) {
-            self.configurations.pop_back();
-        }
+        self.configurations.retain(|at| *at < from);
     }
 
     /// Removes the entries up to and including `through`, which becomes the base. Nothing happens
@@ -211,9 +213,7 @@ impl<P: Clone> Log<P> {
         };
         let gone = (through.number() - self.base.index.number()) as usize;
         self.entries = self.entries.skip(gone);
-        while self.configurations.front().is_some_and(|at| *at <= through) {
-            self.configurations.pop_front();
-        }
+        self.configurations.retain(|at| *at > through);
         self.base = LogPosition {
             term,
             index: through,

@@ -50,15 +50,14 @@ pub struct Entry<T> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct TxnLog<T: Clone> {
     begin: Zxid,
+    /// The zxid of the last entry, or else `begin`. It is asked for far more often than it changes.
+    last: Zxid,
     entries: Vector<Entry<T>>,
 }
 
 impl<T: Clone> Default for TxnLog<T> {
     fn default() -> Self {
-        Self {
-            begin: Zxid::ZERO,
-            entries: Vector::new(),
-        }
+        Self::beginning(Zxid::ZERO)
     }
 }
 
@@ -67,6 +66,7 @@ impl<T: Clone> TxnLog<T> {
     pub(super) fn beginning(begin: Zxid) -> Self {
         Self {
             begin,
+            last: begin,
             entries: Vector::new(),
         }
     }
@@ -77,8 +77,8 @@ impl<T: Clone> TxnLog<T> {
     }
 
     /// The last zxid, or where the log begins when it holds nothing.
-    pub fn last(&self) -> Zxid {
-        self.entries.last().map_or(self.begin, |entry| entry.zxid)
+    pub const fn last(&self) -> Zxid {
+        self.last
     }
 
     /// How many transactions it holds.
@@ -161,12 +161,16 @@ impl<T: Clone> TxnLog<T> {
 
     /// Adds transactions.
     pub(super) fn append(&mut self, entries: impl IntoIterator<Item = Entry<T>>) {
-        self.entries.extend(entries);
+        for entry in entries {
+            self.last = entry.zxid;
+            self.entries.push_back(entry);
+        }
     }
 
     /// Removes everything after `zxid`.
     pub(super) fn truncate(&mut self, zxid: Zxid) {
         self.entries.truncate(self.place_after(zxid));
+        self.find_last();
     }
 
     /// Removes everything up to and including `zxid`.
@@ -174,14 +178,21 @@ impl<T: Clone> TxnLog<T> {
         if zxid > self.begin {
             self.entries = self.entries.skip(self.place_after(zxid));
             self.begin = zxid;
+            self.find_last();
         }
+    }
+
+    fn find_last(&mut self) {
+        self.last = self.entries.last().map_or(self.begin, |entry| entry.zxid);
     }
 
     fn place_after(&self, zxid: Zxid) -> usize {
         // Most questions are about the newest entries, where a scan is quicker than a search.
         const NEAR: usize = 32;
-        let newest = self.entries.iter().rev().take(NEAR);
-        let newer = newest.take_while(|entry| entry.zxid > zxid).count();
+        let newest = (0..self.entries.len()).rev().take(NEAR);
+        let newer = newest
+            .take_while(|place| self.entries[*place].zxid > zxid)
+            .count();
         if newer < NEAR {
             return self.entries.len() - newer;
         }
