@@ -51,6 +51,7 @@ pub(super) struct LogUpdate {
 /// The receiver implementation of `AppendEntries`. `Replica::handle_append_entries` in `replication/follower.rs`
 /// carries it out. A request that begins among committed entries skips steps 2 to 5, and `replication/late.rs` says
 /// why.
+#[inline]
 pub(super) fn append_entries<P: Payload>(
     current_term: Term,
     log: &Log<P>,
@@ -72,6 +73,7 @@ pub(super) fn append_entries<P: Payload>(
 }
 
 /// The steps of `AppendEntries` after the consistency check.
+#[inline]
 pub(super) fn update_log<P: Payload>(
     log: &Log<P>,
     commit_index: Index,
@@ -274,9 +276,12 @@ pub(super) fn count_copies<P: Payload>(
     (voters, majority): (&Configuration, Quorum),
     match_index: impl Fn(ServerId) -> Index,
 ) -> Count {
+    // Most replies commit nothing, and a count shows that sooner than a search for N.
+    if !voters.is_quorum(majority, |voter| match_index(voter) > commit_index) {
+        return Count::NoMajority;
+    }
     // Terms never fall along a log, so only the highest N on a majority needs a test.
-    let highest = voters.reached(majority, match_index);
-    match highest.filter(|index| *index > commit_index) {
+    match voters.reached(majority, match_index) {
         None => Count::NoMajority,
         Some(index) if log.term_at(index) == Some(current_term) => Count::Committed(index),
         Some(index) => Count::EarlierTerm(index),

@@ -474,9 +474,13 @@ impl<P: Payload> Replica<P> {
     /// A leader keeps a record of every member; and of those who leave, until their leave is
     /// committed.
     fn keep_records_of_members(&mut self, out: &mut Vec<Output<P>>) {
-        if self.has_a_record_of_each_member() {
-            return;
+        if !self.has_a_record_of_each_member() {
+            self.renew_records(out);
         }
+    }
+
+    #[cold]
+    fn renew_records(&mut self, out: &mut Vec<Output<P>>) {
         let leaving = if self.commit_index < self.configurations.latest_at {
             self.configuration_at(self.configurations.latest_at.prev())
                 .members()
@@ -522,12 +526,9 @@ impl<P: Payload> Replica<P> {
     /// Whether the records are those of the members and of nobody else, as they nearly always are:
     /// this is asked after every input.
     fn has_a_record_of_each_member(&self) -> bool {
-        let Standing::Leader { progress, .. } = &self.standing else {
-            return false;
-        };
         let members = self.configurations.latest.members().iter();
         let followers = members.filter(|id| **id != self.id);
-        followers.eq(progress.iter().map(|(id, _)| id))
+        followers.eq(self.standing.followers().iter().map(|(id, _)| id))
     }
 
     /// Sends a removed server its missing entries and the commit index for a last time. Safety

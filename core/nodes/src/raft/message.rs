@@ -11,6 +11,7 @@ use super::snapshot::Snapshot;
 
 /// A message between two replicas. It may be lost, duplicated, or overtake another.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[repr(u8)] // A step reads the variant often, and a plain tag is the quickest to read.
 pub enum Message<P: Payload> {
     /// A candidate asks for a vote (Raft §5.2).
     RequestVote {

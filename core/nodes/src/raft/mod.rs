@@ -374,9 +374,13 @@ impl<P: Payload> Replica<P> {
     /// Hands term and vote to the disk if they changed: one record for both, and before anything
     /// that is written or said in the new term.
     fn save_hard_state(&mut self, out: &mut Vec<Output<P>>) {
-        if self.hard == self.storage.saved() {
-            return;
+        if self.hard != self.storage.saved() {
+            self.write_hard_state(out);
         }
+    }
+
+    #[cold]
+    fn write_hard_state(&mut self, out: &mut Vec<Output<P>>) {
         let mut record = self.hard;
         if !self.rules.persist_vote {
             record.voted_for = None;
@@ -515,12 +519,8 @@ impl<P: Payload> Replica<P> {
 
     /// What a leader knows of a follower's log; `None` for itself and from anyone else.
     pub fn progress(&self, follower: ServerId) -> Option<&Progress> {
-        match &self.standing {
-            Standing::Leader { progress, .. } => {
-                let found = progress.iter().find(|(id, _)| *id == follower);
-                found.map(|(_, progress)| progress)
-            }
-            _ => None,
-        }
+        let mut followers = self.standing.followers().iter();
+        let found = followers.find(|(id, _)| *id == follower);
+        found.map(|(_, progress)| progress)
     }
 }

@@ -86,6 +86,7 @@ impl Reads {
     }
 
     /// How many reads are not ready.
+    #[inline]
     pub(super) fn pending(&self) -> usize {
         let asked = self.asked.as_ref().map_or(0, |asked| asked.reads.len());
         self.waiting.len() + asked + self.answered.len()
@@ -203,16 +204,6 @@ impl<P: Payload> Replica<P> {
         let commit = self.commit_index;
         if self.reads.answer(number, index) && index > commit {
             tell(out, RaftFact::Read(ReadFact::Waits { index, commit }));
-        }
-    }
-
-    /// A follower of this term has answered to `round`.
-    pub(super) fn acknowledge_round(&mut self, from: ServerId, round: u64, now: Time) {
-        if let Standing::Leader { progress, .. } = &mut self.standing
-            && let Some((_, progress)) = progress.iter_mut().find(|(id, _)| *id == from)
-        {
-            progress.acknowledge(round);
-            self.confirm_rounds(now);
         }
     }
 

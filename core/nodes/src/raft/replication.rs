@@ -81,7 +81,7 @@ impl<P: Payload> Replica<P> {
         let Some(prev_term) = self.log.term_at(prev_index) else {
             return;
         };
-        let Some((to, progress)) = self.follower_at(position) else {
+        let Some((to, progress)) = self.standing.follower_at(position) else {
             return;
         };
         progress.told(commit.min(vouched));
@@ -113,16 +113,15 @@ impl<P: Payload> Replica<P> {
     /// "Leaders send periodic heartbeats (`AppendEntries` RPCs that carry no log entries) to all
     /// followers in order to maintain their authority" (Raft §5.2).
     pub(super) fn send_heartbeats(&mut self, turn: &mut Turn<'_, P>) {
-        let settings = self.settings;
         self.notes.step(|| Check::SendHeartbeats);
         self.begin_round(turn.now);
         let has_entries = self.flow.unsent.take().is_some();
         let must_resend = self.variant_needs_entries_to_probe();
         for position in 0..self.followers() {
-            if let Some(progress) = self.follower(position) {
+            if let Some((_, progress)) = self.standing.follower_at(position) {
                 let mut prev = progress.heartbeat_prev();
                 // A heartbeat that asks for a slow flight and just overtakes it would have it sent twice.
-                if progress.pacer.is_link_busy(turn.now, &settings) {
+                if progress.pacer.is_link_busy(turn.now, &self.settings) {
                     prev = progress.round_prev();
                 }
                 // Figure 2 sends overdue entries again. To ask for them by a heartbeat is sound only with the check.
@@ -161,7 +160,7 @@ impl<P: Payload> Replica<P> {
             term: prev_term,
             index: prev_index,
         } = LogPosition::ZERO;
-        if let Some((to, _)) = self.follower_at(position) {
+        if let Some((to, _)) = self.standing.follower_at(position) {
             let message = Message::AppendEntries {
                 term,
                 prev_index,
@@ -227,24 +226,22 @@ impl<P: Payload> Replica<P> {
         }: AppendReply,
         turn: &mut Turn<'_, P>,
     ) {
-        if outcome != AppendOutcome::StaleTerm {
-            self.acknowledge_round(from, round, turn.now);
-        }
-        let out = &mut *turn.out;
+        let (now, out) = (turn.now, &mut *turn.out);
         let Some(position) = self.position_of(from) else {
             let leads = self.role() == Role::Leader;
             self.notes.exception(!leads, || Check::NotLeader);
             return;
         };
-        let (now, settings) = (turn.now, self.settings);
         if outcome != AppendOutcome::StaleTerm
-            && let Some(progress) = self.follower(position)
+            && let Some((_, progress)) = self.standing.follower_at(position)
         {
-            progress.pacer.on_reply(round, now, &settings);
+            progress.acknowledge(round);
+            progress.pacer.on_reply(round, now, &self.settings);
             if matches!(outcome, AppendOutcome::Accepted { match_index } if match_index > progress.match_index())
             {
                 progress.pacer.discard_flight_after(round);
             }
+            self.confirm_rounds(now);
         }
         match outcome {
             AppendOutcome::Accepted { match_index } => {
@@ -280,8 +277,8 @@ impl<P: Payload> Replica<P> {
     ) {
         // Only with a rule switched off can a follower vouch for more than its leader has.
         let through = through.min(self.log.last_index());
-        let (base, settings, round) = (self.log.base().index, self.settings, self.round());
-        let Some(progress) = self.follower(position) else {
+        let (base, round) = (self.log.base().index, self.round());
+        let Some((_, progress)) = self.standing.follower_at(position) else {
             return;
         };
         let mut committed = false;
@@ -291,10 +288,10 @@ impl<P: Payload> Replica<P> {
             progress.matched_in_round = round;
             progress.advanced_at = Some(now);
             if progress.inflight() == 0 {
-                progress.pacer.on_flight_acked(now, &settings);
+                progress.pacer.on_flight_acked(now, &self.settings);
             }
         }
-        if progress.transfer().is_none() {
+        if !self.snapshots.transfers.is_empty() && progress.transfer().is_none() {
             self.snapshots.transfers.retain(|(to, _)| *to != from);
         }
         let check = || Check::MatchRises {
@@ -326,15 +323,14 @@ impl<P: Payload> Replica<P> {
         now: Time,
         out: &mut Vec<Output<P>>,
     ) {
-        let settings = self.settings;
         let (agree, reason) = self.place_to_retry(prev_index, hint);
-        let Some((follower, progress)) = self.follower_at(position) else {
+        let Some((follower, progress)) = self.standing.follower_at(position) else {
             return;
         };
         if probe_round.is_none()
             && let Some(bytes) = progress.bytes_through_message_after(prev_index)
         {
-            progress.pacer.on_burst_rejected(bytes, now, &settings);
+            progress.pacer.on_burst_rejected(bytes, now, &self.settings);
         }
         let had = progress.match_index();
         // A rejection can be overtaken by the confirmation of the very entries that it misses.
@@ -429,34 +425,18 @@ impl<P: Payload> Replica<P> {
 
     /// How many followers a leader has; nobody else has any.
     fn followers(&self) -> usize {
-        match &self.standing {
-            Standing::Leader { progress, .. } => progress.len(),
-            _ => 0,
-        }
+        self.standing.followers().len()
     }
 
     /// Where a leader keeps its record of `follower`.
     pub(super) fn position_of(&self, follower: ServerId) -> Option<usize> {
-        match &self.standing {
-            Standing::Leader { progress, .. } => {
-                progress.iter().position(|(id, _)| *id == follower)
-            }
-            _ => None,
-        }
-    }
-
-    /// The ID of the follower at `position`, and the leader's record of its progress.
-    pub(super) fn follower_at(&mut self, position: usize) -> Option<(ServerId, &mut Progress)> {
-        match &mut self.standing {
-            Standing::Leader { progress, .. } => {
-                let (id, progress) = progress.get_mut(position)?;
-                Some((*id, progress))
-            }
-            _ => None,
-        }
+        let mut followers = self.standing.followers().iter();
+        followers.position(|(id, _)| *id == follower)
     }
 
     pub(super) fn follower(&mut self, position: usize) -> Option<&mut Progress> {
-        self.follower_at(position).map(|(_, progress)| progress)
+        self.standing
+            .follower_at(position)
+            .map(|(_, progress)| progress)
     }
 }

@@ -29,6 +29,7 @@ pub enum Role {
 /// A role with what belongs to it and ends with it. A candidate, or one that would be, keeps the
 /// ballot of every voter, a leader the progress of every member but itself, both in ascending order.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[repr(u8)] // A step reads the variant often, and a plain tag is the quickest to read.
 pub(super) enum Standing {
     Follower {
         leader: Option<ServerId>,
@@ -104,6 +105,26 @@ impl Standing {
             Self::PreCandidate { .. } => Role::PreCandidate,
             Self::Candidate { .. } => Role::Candidate,
             Self::Leader { .. } => Role::Leader,
+        }
+    }
+
+    /// A leader's record of each follower. No other role has any.
+    pub(super) fn followers(&self) -> &[(ServerId, Progress)] {
+        match self {
+            Self::Leader { progress, .. } => progress,
+            _ => &[],
+        }
+    }
+
+    /// The ID of the follower at `position`, and the leader's record of its progress.
+    #[inline]
+    pub(super) fn follower_at(&mut self, position: usize) -> Option<(ServerId, &mut Progress)> {
+        match self {
+            Self::Leader { progress, .. } => {
+                let (id, progress) = progress.get_mut(position)?;
+                Some((*id, progress))
+            }
+            _ => None,
         }
     }
 }

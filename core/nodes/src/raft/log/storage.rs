@@ -60,6 +60,7 @@ impl Storage {
     }
 
     /// Entries up to `through` are handed over.
+    #[inline]
     pub(in crate::raft) fn append(&mut self, through: Index) -> Token {
         self.hand_over(Unsynced::Entries { through })
     }
@@ -96,6 +97,7 @@ impl Storage {
         }
     }
 
+    #[inline]
     fn hand_over(&mut self, write: Unsynced) -> Token {
         self.last_token = self.last_token.next();
         self.unsynced.push_back((self.last_token, write));

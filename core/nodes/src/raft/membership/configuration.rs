@@ -137,6 +137,7 @@ impl Configuration {
     }
 
     /// Whether `server` is a voter. In a joint configuration, either half counts.
+    #[inline]
     pub fn is_voter(&self, server: ServerId) -> bool {
         self.halves().any(|half| half.contains(&server))
     }
@@ -148,6 +149,7 @@ impl Configuration {
     }
 
     /// The sets of voters of which each must agree by majority: one, or two while joint.
+    #[inline]
     pub fn halves(&self) -> impl Iterator<Item = &[ServerId]> {
         std::iter::once(&*self.voters).chain(self.outgoing.as_deref())
     }

@@ -29,7 +29,6 @@ impl<P: Payload> Replica<P> {
         if self.needs_snapshot(position) {
             return self.begin_snapshot(position, now, out);
         }
-        let settings = self.settings;
         while let Some(progress) = self.follower(position) {
             if let Some(limits) = progress.pacer.limits() {
                 if progress.inflight() == 0 {
@@ -42,10 +41,12 @@ impl<P: Payload> Replica<P> {
             };
             if self.flow.pacing == Pacing::On
                 && batch.entries.len() > 1
-                && let Some(progress) = self.follower(position)
-                && progress.pacer.is_too_large(batch.bytes, now, &settings)
+                && let Some((_, progress)) = self.standing.follower_at(position)
+                && progress
+                    .pacer
+                    .is_too_large(batch.bytes, now, &self.settings)
             {
-                progress.pacer.start(&settings);
+                progress.pacer.start(&self.settings);
             } else {
                 self.send_batch(position, batch, now, out);
             }
@@ -76,10 +77,10 @@ impl<P: Payload> Replica<P> {
     }
 
     /// The next entries that a follower lacks, if its window has room. One entry may exceed `max_bytes`.
-    fn next_batch(&mut self, position: usize, max_bytes: u64) -> Option<Batch<P>> {
-        let settings = self.settings;
+    fn next_batch(&self, position: usize, max_bytes: u64) -> Option<Batch<P>> {
+        let settings = &self.settings;
         let last_index = (self.flow.unsent).map_or(self.log.last_index(), Index::prev);
-        let progress = self.follower(position)?;
+        let (_, progress) = self.standing.followers().get(position)?;
         let first = progress.next_index();
         let sendable = figure_2::entries_to_send(last_index, first)? as usize;
         if !progress.may_send(settings.max_inflight_messages, settings.max_inflight_bytes) {
@@ -92,6 +93,7 @@ impl<P: Payload> Replica<P> {
         (!entries.is_empty()).then_some(Batch { entries, bytes })
     }
 
+    #[inline]
     fn send_batch(
         &mut self,
         position: usize,

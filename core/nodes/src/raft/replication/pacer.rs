@@ -142,6 +142,7 @@ impl Pacer {
     }
 
     /// The follower replies to a message of `round`.
+    #[inline]
     pub(super) fn on_reply(&mut self, round: u64, now: Time, settings: &Settings) {
         // A follower that was away may return over a different link.
         if self.round_trips.on_reply(round, now) > 1 && self.limits.is_none() {

@@ -49,6 +49,7 @@ pub enum ProgressState {
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[repr(u8)] // A step reads the variant often, and a plain tag is the quickest to read.
 enum Mode {
     Probe {
         /// A message with entries is on its way.
@@ -237,6 +238,7 @@ impl Progress {
     }
 
     /// Whether another message with entries may go.
+    #[inline]
     pub(in crate::raft) fn may_send(&self, max_inflight: usize, max_bytes: u64) -> bool {
         match &self.mode {
             Mode::Probe { waiting } => !waiting,
@@ -249,6 +251,7 @@ impl Progress {
 
     /// Entries up to `through`, of so many bytes, are on their way. While replicating, the next message continues
     /// from there without waiting; a probe stays where it is.
+    #[inline]
     pub(in crate::raft) fn sent(&mut self, through: Index, bytes: u64) {
         match &mut self.mode {
             Mode::Probe { waiting } => *waiting = true,
@@ -381,6 +384,7 @@ impl Progress {
 
     /// The follower stores what the leader has, up to `through`. The leader's log begins after
     /// `base`.
+    #[inline]
     pub(in crate::raft) fn accepted(&mut self, through: Index, base: Index) -> Ack {
         let raised = figure_2::match_index_after_success(self.match_index, through);
         let ack = raised.map_or(Ack::Known, |_| Ack::News);

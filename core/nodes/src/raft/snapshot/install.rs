@@ -87,7 +87,7 @@ impl<P: Payload> Replica<P> {
             return;
         };
         let (last, size) = (snapshot.last, snapshot.size);
-        let Some((to, progress)) = self.follower_at(position) else {
+        let Some((to, progress)) = self.standing.follower_at(position) else {
             return;
         };
         let next = progress.next_index();
@@ -114,7 +114,7 @@ impl<P: Payload> Replica<P> {
     fn send_chunks(&mut self, position: usize, now: Time, out: &mut Vec<Output<P>>) {
         let (settings, round) = (self.settings, self.round());
         let may_pace = self.flow.pacing == Pacing::On;
-        let Some((to, progress)) = self.follower_at(position) else {
+        let Some((to, progress)) = self.standing.follower_at(position) else {
             return;
         };
         let Some(transfer) = progress.transfer() else {
@@ -233,7 +233,7 @@ impl<P: Payload> Replica<P> {
         out: &mut Vec<Output<P>>,
     ) {
         let settings = self.settings;
-        let Some((to, progress)) = self.follower_at(position) else {
+        let Some((to, progress)) = self.standing.follower_at(position) else {
             return;
         };
         let Some(transfer) = progress.transfer() else {
