@@ -127,14 +127,10 @@ impl<T: Payload> Replica<T> {
         for learner in silent {
             self.drop_learner(learner, DropReason::Silent, turn);
         }
-        let synced = self.leading().map(|leading| {
+        if whole && let Some(leading) = self.leading() {
             let learners = leading.learners.iter();
             let counted = learners.filter(|(_, learner)| tick <= learner.ack_deadline);
-            let counted = counted.map(|(learner, _)| *learner);
-            counted.chain([id]).collect::<BTreeSet<_>>()
-        });
-        let synced = synced.unwrap_or_default();
-        if whole {
+            let synced: BTreeSet<_> = counted.map(|(learner, _)| *learner).chain([id]).collect();
             let is_quorum = are_quorums(&self.needed_quorums(), &synced);
             let check = || Check::HearsQuorum {
                 heard: synced.clone(),

@@ -53,6 +53,7 @@ pub struct Notification {
 
 /// From a learner to its leader.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[repr(u8)] // A step reads the variant often, and a plain tag is the quickest to read.
 pub enum ToLeader<T: Payload> {
     /// `FOLLOWERINFO` or `OBSERVERINFO`: the learner registers.
     Info {
@@ -104,6 +105,7 @@ pub enum ToLeader<T: Payload> {
 
 /// From a leader to a learner.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[repr(u8)] // A step reads the variant often, and a plain tag is the quickest to read.
 pub enum ToLearner<T: Payload> {
     /// `LEADERINFO`: the epoch that the leader proposes.
     LeaderInfo {

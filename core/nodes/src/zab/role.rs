@@ -44,6 +44,7 @@ pub enum SyncMode {
 
 /// What a server knows because of what it is doing.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[repr(u8)] // A step reads the variant often, and a plain tag is the quickest to read.
 pub(super) enum Standing<T: Payload> {
     Looking(Looking),
     Learning(Learning<T>),
@@ -104,6 +105,7 @@ pub(super) struct Unread<T: Payload> {
 
 /// How far a learner has come.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[repr(u8)] // A step reads the variant often, and a plain tag is the quickest to read.
 pub(super) enum LearnerStage<T: Payload> {
     /// It opens a connection, for the time that is counted.
     Connecting(Attempt),

@@ -180,6 +180,7 @@ pub struct Token(pub u64);
 
 /// What is one thing under Raft and another under Zab.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[repr(u8)] // A step reads the variant often, and a plain tag is the quickest to read.
 pub enum ByProtocol<R, Z> {
     /// Under Raft.
     Raft(R),

@@ -386,31 +386,44 @@ impl Server {
         let leader = self.protocol.leader();
         let looks = self.protocol.is_looking() || self.dismissal.is_some();
         if leader != self.leader || looks != self.looking_since.is_some() {
-            // Without a leader, this server's answers may be stale. Once it finds a leader, its
-            // read-only clients must reconnect to be served by the ensemble.
-            let reason = match (self.leader, leader) {
-                (Some(former), _) if former == self.id() && !leads => CloseReason::NoLongerLeads,
-                (_, None) => CloseReason::NoLeader,
-                (None, Some(_)) => CloseReason::LeaderFound,
-                (Some(former), Some(new)) if former != new => CloseReason::LeaderChanged,
-                (Some(_), Some(_)) => self.dismissal.unwrap_or(CloseReason::BackWithMajority),
-            };
-            self.refuse_all(reason, out, |_, _| true);
-            let is_new_leader = std::mem::replace(&mut self.leader, leader) != leader;
-            self.looking_since = looks.then_some(now);
-            match &mut self.protocol {
-                ByProtocol::Raft(_) if is_new_leader => {
-                    self.reports = Reports::default();
-                    self.pass_on_to_new_leader(now, out);
-                }
-                ByProtocol::Raft(_) => {}
-                // What was on its way to the leader is lost with the connection.
-                ByProtocol::Zab(side) => {
-                    self.outbox.give_up();
-                    side.arrivals.clear();
-                    if leader.is_some() {
-                        under_zab!(side.publish_configuration());
-                    }
+            self.change_leader(now, leader, looks, out);
+        }
+    }
+
+    /// Sends the clients away, because this server has another leader, or has begun or ceased to look for one.
+    #[cold]
+    fn change_leader(
+        &mut self,
+        now: Time,
+        leader: Option<ServerId>,
+        looks: bool,
+        out: &mut Vec<Output>,
+    ) {
+        let leads = self.protocol.leads();
+        // Without a leader, this server's answers may be stale. Once it finds a leader, its
+        // read-only clients must reconnect to be served by the ensemble.
+        let reason = match (self.leader, leader) {
+            (Some(former), _) if former == self.id() && !leads => CloseReason::NoLongerLeads,
+            (_, None) => CloseReason::NoLeader,
+            (None, Some(_)) => CloseReason::LeaderFound,
+            (Some(former), Some(new)) if former != new => CloseReason::LeaderChanged,
+            (Some(_), Some(_)) => self.dismissal.unwrap_or(CloseReason::BackWithMajority),
+        };
+        self.refuse_all(reason, out, |_, _| true);
+        let is_new_leader = std::mem::replace(&mut self.leader, leader) != leader;
+        self.looking_since = looks.then_some(now);
+        match &mut self.protocol {
+            ByProtocol::Raft(_) if is_new_leader => {
+                self.reports = Reports::default();
+                self.pass_on_to_new_leader(now, out);
+            }
+            ByProtocol::Raft(_) => {}
+            // What was on its way to the leader is lost with the connection.
+            ByProtocol::Zab(side) => {
+                self.outbox.give_up();
+                side.arrivals.clear();
+                if leader.is_some() {
+                    under_zab!(side.publish_configuration());
                 }
             }
         }

@@ -85,26 +85,23 @@ impl LastHeartbeat {
     }
 }
 
-impl Server {
-    /// How long a server may go unheard. After so long, a follower would also have given up a leader that it does not hear.
-    fn unheard_limit(&self, replica: &raft::Replica<Command>) -> Duration {
-        (self.settings.tick * UNHEARD_TICKS).max(replica.settings().election_timeout.1)
-    }
+/// How long a server may go unheard. After so long, a follower would also have given up a leader that it does not hear.
+fn unheard_limit(tick: Duration, replica: &raft::Replica<Command>) -> Duration {
+    (tick * UNHEARD_TICKS).max(replica.settings().election_timeout.1)
+}
 
+impl Server {
     /// As leader: notices that its majority is gone, or back.
     pub(in crate::zookeeper::server) fn watch_majority(
         &mut self,
         now: Time,
         out: &mut Vec<Output>,
     ) {
-        let ByProtocol::Raft(side) = &self.protocol else {
-            return;
-        };
-        let limit = self.unheard_limit(side.replica());
-        let Some(leading) = &mut self.leading else {
+        let (ByProtocol::Raft(side), Some(leading)) = (&self.protocol, &mut self.leading) else {
             return;
         };
         let (replica, service) = (side.replica(), side.service());
+        let limit = unheard_limit(self.settings.tick, replica);
         if service.rules().serve_only_with_majority {
             let had_majority = leading.majority.doubt.is_none();
             leading.majority.update(replica, now, limit);
@@ -124,7 +121,10 @@ impl Server {
         if let Some(leading) = &self.leading {
             return leading.majority.doubt;
         }
-        let (leader, limit) = (replica.leader()?, self.unheard_limit(replica));
+        let (leader, limit) = (
+            replica.leader()?,
+            unheard_limit(self.settings.tick, replica),
+        );
         // A learner has no election timer, so nothing else makes it give up a silent leader.
         let is_silent = now.since(self.heartbeat.arrived_at) >= limit;
         match self.heartbeat.silence {

@@ -227,6 +227,9 @@ impl ZabSide {
         out: &mut Vec<Output>,
     ) -> Vec<Told> {
         let mut told = Vec::new();
+        if self.is_settled() {
+            return told;
+        }
         for output in self.scratch.0.drain(..) {
             use zab::Output as From;
             match output {
