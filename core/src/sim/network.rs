@@ -135,7 +135,7 @@ impl Network {
     /// Sends a datagram between servers.
     pub(super) fn send(&mut self, now: Time, parcel: Parcel, queue: &mut Queue) {
         let link = *self.link(parcel.from, parcel.to);
-        let leaves = self.leaves_at(now, &parcel);
+        let leaves = self.leaves_at(now, &link, &parcel);
         self.send_datagram(now, leaves, &link, parcel, queue);
     }
 
@@ -222,7 +222,7 @@ impl Network {
         let mut latency = || Bits(self.random.draw()).between(link.latency.0, link.latency.1);
         let (first, second) = (latency(), latency());
         let loss = Bits(self.random.draw());
-        let leaves = self.leaves_at(now, &parcel);
+        let leaves = self.leaves_at(now, &link, &parcel);
         let delay = retransmission::delay(loss, link.loss_ppm, second);
         let lane = self.lanes.get_or_default((connection, parcel.from));
         *lane = (*lane).max(leaves + first + delay.unwrap_or(Duration::ZERO));
@@ -244,13 +244,13 @@ impl Network {
 
     /// When the last byte of a message has left its sender: at once, unless the link has a bandwidth. Then
     /// it goes after the message before it, unless that was cut off or dropped meanwhile.
-    fn leaves_at(&mut self, now: Time, parcel: &Parcel) -> Time {
-        let ends = (parcel.from, parcel.to);
-        let bandwidth = self.link(ends.0, ends.1).bandwidth;
-        if bandwidth.is_unlimited() {
+    #[inline]
+    fn leaves_at(&mut self, now: Time, link: &LinkSettings, parcel: &Parcel) -> Time {
+        if link.bandwidth.is_unlimited() {
             return now;
         }
-        let leaves = self.free_at(now, ends) + bandwidth.time_for(parcel.body.bytes());
+        let ends = (parcel.from, parcel.to);
+        let leaves = self.free_at(now, ends) + link.bandwidth.time_for(parcel.body.bytes());
         self.busy.insert(ends, (self.next_id, leaves));
         leaves
     }
@@ -263,37 +263,32 @@ impl Network {
         loss: Option<PlannedLoss>,
         queue: &mut Queue,
     ) {
-        let Parcel {
-            from,
-            to,
-            body,
-            cause,
-        } = parcel;
-        self.traffic.note(&body);
+        self.traffic.note(&parcel.body);
         let id = self.next_id;
         self.next_id = id.next();
-        let mut message = InFlight {
+        // A message is large, so it is built in its slot and changed there.
+        let slot = self.flying.insert(InFlight {
             id,
-            from,
-            to,
-            body,
+            from: parcel.from,
+            to: parcel.to,
+            body: parcel.body,
             sent: now,
             arrives,
             held: false,
-            cause,
+            cause: parcel.cause,
             loss,
             plan: 0,
             stalled: false,
             abandoned: Unhashed(None),
-        };
-        if !self.cuts.is_empty() && self.is_cut(from, to) {
-            run_into_wall(&mut message);
+        });
+        let message = &mut self.flying[slot];
+        if !self.cuts.is_empty() && self.cuts.contains(&(message.from, message.to)) {
+            run_into_wall(message);
         }
-        if self.steering.drops(&message) {
+        if self.steering.drops(message) {
             let (at, why) = (message.middle(), Death::Dropped);
             message.loss = Some(PlannedLoss { at, why });
         }
-        let slot = self.flying.insert(message);
         self.schedule(slot, queue);
     }
 
@@ -309,9 +304,9 @@ impl Network {
         queue.push(message.due(), due);
     }
 
-    /// A message came up in the queue: what comes of it, unless the plan is void.
-    pub(super) fn take_due(&mut self, now: Time, slot: u32, plan: u32) -> Option<Fate> {
-        let slot = slot as usize;
+    /// A message came up in the queue: what comes of it, unless the plan is void. The caller must then
+    /// [take](Self::take) the message.
+    pub(super) fn decide_fate(&mut self, now: Time, slot: usize, plan: u32) -> Option<Fate> {
         let message = self
             .flying
             .get(slot)
@@ -319,7 +314,6 @@ impl Network {
         if self.waits_for_earlier(message) {
             return None;
         }
-        let message = self.flying.remove(slot);
         let loss = message.loss.filter(|loss| loss.at <= now);
         if loss.is_some_and(|loss| loss.why == Death::Lost)
             && let Some((last, leaves)) = self.busy.get_mut(&(message.from, message.to))
@@ -328,10 +322,12 @@ impl Network {
         {
             *last = LOST;
         }
-        Some(match loss {
-            Some(loss) => Fate::Dies(message, loss.why),
-            None => Fate::Arrives(message),
-        })
+        Some(loss.map_or(Fate::Arrives, |loss| Fate::Dies(loss.why)))
+    }
+
+    /// Takes the message out of its slot. A message is large, and would be copied twice more as a part of its [`Fate`].
+    pub(super) fn take(&mut self, slot: usize) -> InFlight {
+        self.flying.remove(slot)
     }
 
     /// Whether the entry of the queue that comes up at `at` will take the message out of its slot, as

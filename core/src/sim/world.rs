@@ -243,21 +243,18 @@ impl World {
         let at = at.max(self.now);
         match due {
             Due::Message { slot, plan } if self.stall(at, slot as usize, plan).is_some() => {}
-            Due::Message { slot, plan } => match self.network.take_due(at, slot, plan) {
-                Some(Fate::Arrives(message)) => {
-                    self.begin(at, message.cause);
-                    if self.is_followed(message.id) {
-                        self.arrive_followed(message);
-                    } else {
-                        self.arrive(message);
-                    }
+            Due::Message { slot, plan } => {
+                let Some(fate) = self.network.decide_fate(at, slot as usize, plan) else {
+                    return false;
+                };
+                let message = self.network.take(slot as usize);
+                self.begin(at, message.cause);
+                match fate {
+                    Fate::Arrives if self.is_followed(message.id) => self.arrive_followed(message),
+                    Fate::Arrives => self.arrive(message),
+                    Fate::Dies(why) => self.die(&message, why),
                 }
-                Some(Fate::Dies(message, why)) => {
-                    self.begin(at, message.cause);
-                    self.die(&message, why);
-                }
-                None => return false,
-            },
+            }
             Due::ServerTimer { server, timer } => {
                 let alarm = &mut self.nodes[server.position()].alarms[usize::from(timer)];
                 let cause = alarm.cause();
@@ -585,11 +582,7 @@ impl World {
                 }
                 Output::Frame { connection, frame } => {
                     self.note_conflict(id, connection, &frame);
-                    self.send_to_client(
-                        connection,
-                        Body::ToClient(connection, Box::new(frame)),
-                        cause,
-                    );
+                    self.send_to_client(connection, Body::ToClient(connection, frame), cause);
                 }
                 Output::Close(connection) => self.server_closes(connection, cause),
                 Output::Fact(fact) => self.take_fact(id, fact),

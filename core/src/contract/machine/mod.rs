@@ -120,7 +120,8 @@ pub enum Output {
     },
     Frame {
         connection: ConnectionId,
-        frame: ToClient,
+        /// A frame is larger than any other output, and the network keeps it in a box anyway.
+        frame: Box<ToClient>,
     },
     Close(ConnectionId),
     Fact(Fact),

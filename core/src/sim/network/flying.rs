@@ -19,11 +19,13 @@ pub(super) struct Flying {
 impl Flying {
     #[inline]
     pub(super) fn insert(&mut self, message: InFlight) -> usize {
+        let slot = self.slots.insert(message);
+        let message = &self.slots[slot];
         if let Some(connection) = message.connection() {
-            let key = (connection, message.from, message.id);
-            self.frames.insert(key, self.slots.vacant_key());
+            self.frames
+                .insert((connection, message.from, message.id), slot);
         }
-        self.slots.insert(message)
+        slot
     }
 
     #[inline]

@@ -204,9 +204,9 @@ pub struct DeadMessage {
 /// What comes of a message that was due.
 pub(in crate::sim) enum Fate {
     /// It arrives.
-    Arrives(InFlight),
+    Arrives,
     /// It dies.
-    Dies(InFlight, Death),
+    Dies(Death),
 }
 
 /// A message on a cut link dies half-way, where the wall stands.

@@ -222,9 +222,17 @@ impl World {
         let Some((end, connection)) = PeerEnd::reached_by(&message) else {
             return;
         };
-        let is_up = self.nodes[end.me.position()].is_up();
         let is_on = self.peer_wires.is_on(end, connection);
         let is_torn = self.peer_wires.torn.contains(&connection);
+        // Nearly every packet is a frame on a sound connection, which needs no tag.
+        if is_on
+            && !is_torn
+            && let Body::Wire(_, Packet::Frame(message)) = message.body
+        {
+            let from = end.peer;
+            return self.step_server(end.me, Input::Peer { from, message });
+        }
+        let is_up = self.nodes[end.me.position()].is_up();
         let (tag, is_timeout) = (message.tag(), message.is_stalled());
         let Body::Wire(_, packet) = message.body else {
             return;
@@ -256,10 +264,6 @@ impl World {
                 };
                 self.peer_wires.ends.insert(end, hold);
                 self.step_connection(end, true);
-            }
-            Packet::Frame(message) if is_on => {
-                let from = end.peer;
-                self.step_server(end.me, Input::Peer { from, message });
             }
             lost @ (Packet::Open | Packet::Accepted | Packet::Frame(_)) => {
                 let why = if is_up {

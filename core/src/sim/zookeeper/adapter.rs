@@ -182,7 +182,10 @@ impl From<server::Output> for Output {
                 };
                 Self::Persist { token, write }
             }
-            server::Output::Frame { connection, frame } => Self::Frame { connection, frame },
+            server::Output::Frame { connection, frame } => Self::Frame {
+                connection,
+                frame: Box::new(frame),
+            },
             server::Output::Close(connection) => Self::Close(connection),
             server::Output::Fact(fact) => Self::Fact(match fact {
                 server::Fact::Raft(fact) => Fact::Raft(fact),
