@@ -540,10 +540,11 @@ impl Monitor {
             let servers = world.nodes().len();
             self.zab_outlines.resize(servers, ZabOutline::default());
         }
-        let before = std::mem::replace(&mut self.zab_outlines[server.position()], now);
-        if before == now {
+        let known = &mut self.zab_outlines[server.position()];
+        if *known == now {
             return;
         }
+        let before = std::mem::replace(known, now);
         let mut past = std::mem::take(&mut self.zab_past);
         let glance = ZabGlance {
             world,

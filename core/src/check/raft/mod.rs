@@ -102,10 +102,11 @@ impl<C: RaftCluster> Checker<C> {
             self.outlines
                 .resize(world.nodes().len(), Outline::default());
         }
-        let before = std::mem::replace(&mut self.outlines[server.position()], now);
-        if before == now && log_from.is_none() {
+        let known = &mut self.outlines[server.position()];
+        if *known == now && log_from.is_none() {
             return None;
         }
+        let before = std::mem::replace(known, now);
         let uncompacted = (world.past.uncompacted.iter().map(|kept| &**kept))
             .filter(|(event, node)| (*event, node.id()) == (world.event(), server))
             .filter_map(|(_, node)| C::server(node));

@@ -137,10 +137,13 @@ impl<'a> ZabGlance<'a> {
     /// that now serves, the newest part of its history. Nothing comes before the first if nobody
     /// has looked so far back.
     pub(in crate::check) fn delivered(&self) -> Vec<(Option<Zxid>, &'a Entry<ZabTxn>)> {
-        let Some(log) = self.log().filter(|_| self.now.serves) else {
+        let looked_at = self.looked_at();
+        // A dozen invariants ask after each change, and most changes deliver nothing.
+        let has_delivered = self.now.serves && self.now.last > looked_at;
+        let Some(log) = has_delivered.then(|| self.log()).flatten() else {
             return Vec::new();
         };
-        let from = self.looked_at().max(log.begin());
+        let from = looked_at.max(log.begin());
         let known = from > Zxid::ZERO || log.begin() == Zxid::ZERO;
         let mut before = known.then_some(from);
         // A leader may have committed what its own disk has not been given yet.
