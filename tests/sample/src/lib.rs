@@ -1,4 +1,4 @@
-//! The two sizes of a slow test. `cargo test` runs the small size without optimization, and
+//! The two sizes of a slow test. `cargo test` and the gate run the small size, and
 //! `cargo xtask test --only searches/seeds` runs the full size in a release build.
 
 use std::sync::Mutex;
