@@ -15,7 +15,7 @@ use std::process::Command;
 use std::thread;
 use std::time::Instant;
 use xtask::processor;
-use xtask::shell::{FEATURES, command, find, read, root, run, run_and_read, target};
+use xtask::shell::{FEATURES, command, find, root, run, run_and_read, target};
 use xtask::tools::{self, WASM_TARGET};
 
 /// One part of the checks.
