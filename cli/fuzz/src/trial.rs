@@ -415,7 +415,7 @@ mod tests {
             duration: Duration::from_secs(2),
             ..Options::default()
         };
-        let (trial, _) = run(seed, &options, false);
+        let (trial, _) = run(seed, &options, None);
         let Recording { header, commands } = &trial.recording;
         let mut world = World::new(header.world().unwrap());
         let mut dice = Dice::new(seed);
