@@ -70,7 +70,7 @@ fn scenarios_pass_and_end_as_recorded_unless_they_meet_a_correction() {
     }
     assert!(!batches.is_empty());
     sample::on_all_cores(batches, |(release, files)| {
-        assert_run_as_recorded(release, &files)
+        assert_run_as_recorded(release, &files);
     });
 }
 
