@@ -73,6 +73,7 @@ fn every_name_in_snake_case_is_a_test_a_rule_or_an_invariant() {
         "core/nodes/src",
         "cli/src",
         "cli/fuzz/src",
+        "cli/tests",
         "tests/headless",
         "tests/native",
         "tests/exhaustive",
