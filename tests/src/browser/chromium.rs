@@ -11,13 +11,13 @@ use fantoccini::wd::WindowHandle;
 use fantoccini::{Client, ClientBuilder};
 use hyper_util::client::legacy::connect::HttpConnector;
 use serde_json::{Value, json};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::{Arc, LazyLock, Mutex, MutexGuard, PoisonError};
 use tokio::runtime::{self, Runtime};
 
 /// Flags with which Chromium runs without a screen, and talks to nobody on its own.
-const FLAGS: [&str; 14] = [
+const FLAGS: [&str; 12] = [
     "--headless",
     "--disable-gpu",
     "--disable-quic",
@@ -29,10 +29,6 @@ const FLAGS: [&str; 14] = [
     "--disable-default-apps",
     // Chromium would render its own address bar in a further process, which doubles the cost of a start.
     "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup",
-    // All sites of the tests share the process that holds the compiled module, whatever their ports.
-    "--process-per-site",
-    // Each site has a new port, so Chromium would store the module again for each. This cache refuses so large a file.
-    "--disk-cache-size=20000000",
     "--hide-scrollbars",
     "--force-color-profile=srgb",
 ];
@@ -40,22 +36,18 @@ const FLAGS: [&str; 14] = [
 /// Those that wait for a test.
 static IDLE: Mutex<Vec<Arc<Chromium>>> = Mutex::new(Vec::new());
 
-/// The page that a window shows between two tests. On `about:blank`, the window would lose its process.
+/// The page that a window shows between two tests. On `about:blank`, the window would lose its process, and with it
+/// the compiled WebAssembly.
 pub(super) static BLANK: LazyLock<Site> = LazyLock::new(|| {
     let page = r#"<!doctype html><link rel="icon" href="data:,">"#;
-    Site::dist_below("/dist", &[("/", page)])
+    Site::folder(PathBuf::new(), "/no-files", &[("/", page)])
 });
-
-/// Keeps the module of a quick build alive. Chromium compiles a function at its first call, and shares the code among
-/// the pages of a process for as long as one of them has the module.
-const HOLD_MODULE: &str =
-    "window.module = await WebAssembly.compileStreaming(fetch('/dist/quorumscope-web_bg.wasm'));";
 
 /// A running Chromium. The driver is dropped last: it ends what the session did not.
 pub(super) struct Chromium {
     pub(super) client: Client,
     pub(super) runtime: Runtime,
-    /// A window that stays, so that Chromium and the compiled module do.
+    /// A window that stays, so that Chromium does.
     home: WindowHandle,
     /// Tracing slows every page down, so such a browser serves only one test.
     is_tracing: bool,
@@ -76,11 +68,7 @@ impl Chromium {
     #[track_caller]
     pub(super) fn with_window(traced: Option<&str>) -> Arc<Self> {
         let chromium = Self::start(traced);
-        let blank = BLANK.address();
-        let opened = chromium.runtime.block_on(async {
-            chromium.hold_module(blank).await?;
-            chromium.open_window().await
-        });
+        let opened = chromium.runtime.block_on(chromium.open_window());
         opened.unwrap_or_else(|error| panic!("Chromium opens no window: {error}"));
         Arc::new(chromium)
     }
@@ -124,16 +112,6 @@ impl Chromium {
             is_tracing: traced.is_some(),
             _driver: driver,
         }
-    }
-
-    /// The published page is left out, because its benchmarks must see what a first visit costs.
-    async fn hold_module(&self, blank: &str) -> Result<(), CmdError> {
-        if Site::built().join("quorumscope-figure_bg.wasm").exists() {
-            return Ok(());
-        }
-        self.client.goto(blank).await?;
-        let script = format!("return (async () => {{ {HOLD_MODULE} }})();");
-        self.client.execute(&script, Vec::new()).await.map(drop)
     }
 
     async fn open_window(&self) -> Result<(), CmdError> {
