@@ -105,6 +105,10 @@ impl Course {
                 self.browser
                     .wait_until(&format!("{IS_CHOSEN}({place}, {choice})"));
             }
+            // The storage of 0.1.9 was sampled in the browser of its first student, so the second has only a link.
+            if hand_in == "sheet#1102" {
+                continue;
+            }
             self.open_with("finished", &hand_in.replace('#', ".html#"));
             self.assert_result(result);
         }
