@@ -7,7 +7,7 @@ use super::branch::Branch;
 use crate::ids::ServerId;
 use crate::script::{Command, EndpointRef, ServerRef};
 use crate::sim::World;
-use crate::sim::health::leader_of;
+use crate::sim::health::{Side, leader_of};
 
 /// The cluster to which a command was given, as far as the command's meaning depends on it.
 #[derive(Clone, Copy, Debug)]
@@ -18,6 +18,19 @@ pub(super) struct Origin {
     leader: Option<ServerId>,
     /// Whether the act has chosen the command's servers by their places beside the leader.
     is_anchored: bool,
+    /// The side of a partition on which a request was made.
+    side: Option<Side>,
+}
+
+/// Why a command has no meaning in another cluster.
+#[derive(Clone, Copy, Debug, thiserror::Error)]
+pub(super) enum Unmatched {
+    #[error("this cluster has no server in place of {0}")]
+    Server(ServerId),
+    #[error("the request went to the majority's side, which has no leader in this cluster")]
+    MajorityLeader,
+    #[error("the request went to the minority's side, which has no leader in this cluster")]
+    MinorityLeader,
 }
 
 impl Branch {
@@ -59,19 +72,27 @@ impl Branch {
             servers: execution.servers,
             leader: execution.leader,
             is_anchored,
+            side: execution.side,
         }
     }
 }
 
 impl Origin {
-    /// Whether the command's servers are found by their places beside a leader that `world` does not have.
-    pub(super) fn lacks_anchor(self, world: &World) -> bool {
+    /// Whether the command needs a leader that `world` does not have yet, but may still elect.
+    pub(super) fn awaits_leader(self, world: &World) -> bool {
         self.is_anchored && self.leader.is_some() && leader_of(world).is_none()
+            || self.side == Some(Side::Majority) && Side::Majority.leader(world).is_none()
+    }
+
+    /// Whether the command is a request to a minority's leader.
+    pub(super) fn is_in_minority(self) -> bool {
+        self.side == Some(Side::Minority)
     }
 
     /// Whether `repeated` can be what [`Self::adapt`] has made of `command` after waiting for the cluster.
     pub(super) fn may_become(self, command: &Command, repeated: &Command) -> bool {
         let is_reworded = self.is_anchored
+            || self.side.is_some()
             || matches!(
                 command,
                 Command::Reconfigure { .. } | Command::LeaveJoint { .. }
@@ -79,21 +100,30 @@ impl Origin {
         command == repeated || is_reworded && discriminant(command) == discriminant(repeated)
     }
 
-    /// The command that means the same in `world`, which began with `founders` servers. The error is a server that has
-    /// no counterpart there.
+    /// The command that means the same in `world`, which began with `founders` servers.
     pub(super) fn adapt(
         self,
         command: &Command,
         world: &World,
         founders: u16,
-    ) -> Result<Command, ServerId> {
+    ) -> Result<Command, Unmatched> {
         if let Command::Split(split) = command {
             return Ok(split.among_running(world).unwrap_or(Command::Split(*split)));
         }
-        let counterpart = |server| self.counterpart(server, world, founders).ok_or(server);
+        let mut command = command.clone();
+        if let Command::DirectWrite { server } | Command::NamedWrite { server, .. } = &mut command
+            && let Some(side) = self.side
+        {
+            *server = side.leader(world).map(ServerRef::Id).ok_or(match side {
+                Side::Majority => Unmatched::MajorityLeader,
+                Side::Minority => Unmatched::MinorityLeader,
+            })?;
+            return Ok(command);
+        }
+        let counterpart =
+            |server| (self.counterpart(server, world, founders)).ok_or(Unmatched::Server(server));
         let exists =
             |server: &ServerRef| !matches!(server, ServerRef::Id(id) if counterpart(*id).is_err());
-        let mut command = command.clone();
         if let Command::Reconfigure { via, .. } | Command::LeaveJoint { via } = &mut command {
             // A recording names the leader that was asked.
             via.take_if(|via| {

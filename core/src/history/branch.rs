@@ -17,7 +17,7 @@ use crate::explain::Explain;
 use crate::gist::FactKind;
 use crate::ids::EventId;
 use crate::script::{ClientAction, Command, Deck, Header, Located, Refused, Split, Step, warning};
-use crate::sim::health::leader_of;
+use crate::sim::health::{Side, leader_of};
 use crate::sim::{Record, World};
 use crate::time::Time;
 use crate::view::digest_of;
@@ -374,6 +374,12 @@ impl Branch {
                     last.at == at && matches!(last.command, Command::Add { .. })
                 });
         let world = &self.frontier.cursor.world;
+        let side = match done {
+            Command::DirectWrite { server } | Command::NamedWrite { server, .. } => {
+                (server.resolve(leader).ok()).and_then(|server| Side::of(world, server))
+            }
+            _ => None,
+        };
         let client = match done {
             Command::Client {
                 client,
@@ -399,6 +405,7 @@ impl Branch {
             leader,
             servers,
             split,
+            side,
         });
         if done != *command {
             let place = self.recording.commands.len();

@@ -34,7 +34,7 @@ impl Repeat {
     fn wording(&self, world: &World, founders: u16) -> Result<Command, String> {
         match &self.target {
             Target::Other(origin) => (origin.adapt(&self.command, world, founders))
-                .map_err(|server| format!("this cluster has no server in place of {server}")),
+                .map_err(|unmatched| unmatched.to_string()),
             // A request is meant for the leader, whichever server that is without the undone act.
             Target::Same(Command::DirectWrite { .. } | Command::NamedWrite { .. }) => {
                 Ok(self.command.clone())
@@ -56,7 +56,7 @@ impl Repeat {
         let (mut trial, limit) = (world.clone(), world.now() + UNTIL_LIMIT);
         trial.observe(false);
         loop {
-            if !origin.lacks_anchor(&trial) {
+            if !origin.awaits_leader(&trial) {
                 let command = self.wording(&trial, founders).ok()?;
                 // A refused command leaves the trial as it was.
                 match execute(&mut trial, &command) {
@@ -142,7 +142,10 @@ impl Branch {
                 Err(why) => {
                     let at = repeat.at + delay;
                     refused.push(format!("at {at} {}: {why}", repeat.command));
-                    hopeless = kind;
+                    // Such a request does not search ahead, so its refusal says nothing about the next request.
+                    if !matches!(repeat.target, Target::Other(origin) if origin.is_in_minority()) {
+                        hopeless = kind;
+                    }
                 }
             }
             if repeat.at <= now {
@@ -164,7 +167,7 @@ impl Branch {
             Target::Other(origin) if may_wait => origin,
             _ => return attempt(self),
         };
-        if !origin.lacks_anchor(&self.frontier.cursor.world) && attempt(self).is_ok() {
+        if !origin.awaits_leader(&self.frontier.cursor.world) && attempt(self).is_ok() {
             return Ok(());
         }
         if let Some(ready) = repeat.ready_at(origin, &self.frontier.cursor.world, founders) {

@@ -188,6 +188,38 @@ pub fn leader_of(world: &World) -> Option<ServerId> {
         .max_by_key(|id| world.outline(*id).map_or(0, |it| it.term))
 }
 
+/// A side of a partition.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Side {
+    Majority,
+    Minority,
+}
+
+impl Side {
+    /// The side of `server`, if any of its links to other servers is cut. Crashes and pauses move no server to another side.
+    pub(crate) fn of(world: &World, server: ServerId) -> Option<Self> {
+        let is_cut = |other: ServerId| {
+            let (network, own, other) = (world.network(), server.into(), other.into());
+            network.is_cut(own, other) || network.is_cut(other, own)
+        };
+        if !world.nodes().iter().any(|node| is_cut(node.id())) {
+            None
+        } else if (Health { world }).decide(server, |voter| !is_cut(voter)) {
+            Some(Self::Majority)
+        } else {
+            Some(Self::Minority)
+        }
+    }
+
+    /// Like [`leader_of`], among the servers on this side. A server without a cut link is with the majority.
+    pub(crate) fn leader(self, world: &World) -> Option<ServerId> {
+        let servers = world.nodes().iter().map(Node::id);
+        servers
+            .filter(|id| world.leads(*id) && Self::of(world, *id).unwrap_or(Self::Majority) == self)
+            .max_by_key(|id| world.outline(*id).map_or(0, |server| server.term))
+    }
+}
+
 /// Whether [`Health::reaches_quorum`] holds of some server.
 pub(crate) fn has_quorum(world: &World) -> bool {
     let health = Health { world };

@@ -63,15 +63,19 @@ impl Player {
         }
     }
 
-    /// What the command at `place` means at the end of `other`, which began with as many servers.
-    pub(crate) fn adapted(&self, place: usize, other: &Self) -> Option<Command> {
+    /// What the command at `place` means at the end of `other`, which began with as many servers. If it means
+    /// nothing there, the command comes as it was meant here, with the reason.
+    pub(crate) fn adapted(&self, place: usize, other: &Self) -> Option<(Command, Option<String>)> {
         let asked = self.branch().meant(place)?;
         let (world, founders) = (
             &other.branch().frontier.cursor.world,
             other.header().servers,
         );
         let adapted = self.branch().origin(place).adapt(&asked, world, founders);
-        Some(adapted.unwrap_or(asked))
+        Some(match adapted {
+            Ok(command) => (command, None),
+            Err(unmatched) => (asked, Some(unmatched.to_string())),
+        })
     }
 
     /// The place in [`Self::commands`] of the latest command up to now that can be undone.

@@ -239,12 +239,14 @@ impl Comparison {
 
     /// Does the first run's command at `place` to the twin.
     fn mirror(&mut self, first: &Player, branch: u32, place: usize) {
-        let Some(asked) = &first.adapted(place, &self.twin) else {
+        let Some((asked, unmatched)) = first.adapted(place, &self.twin) else {
             return;
         };
         let line = asked.to_string();
-        let done = if crossing::names_a_message(asked) {
+        let done = if crossing::names_a_message(&asked) {
             Err("a message belongs to one run".to_owned())
+        } else if let Some(why) = unmatched {
+            Err(why)
         } else {
             let run = self.twin.run(&line);
             run.map_err(|error| match error {

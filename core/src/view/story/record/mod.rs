@@ -19,6 +19,7 @@ use std::sync::Arc;
 use crate::check::History;
 use crate::ids::{ClientId, Endpoint, EventId, ServerId};
 use crate::script::Split;
+use crate::sim::health::Side;
 use crate::sim::{Record, World};
 use crate::view::Recovery;
 use news::{Detail, Incident};
@@ -52,6 +53,8 @@ pub(crate) struct Execution {
     pub(crate) servers: u16,
     /// The name of a partition whose sides are listed only because a server was stopped.
     pub(crate) split: Option<Split>,
+    /// For a request during a partition, the side of the leader that has received it.
+    pub(crate) side: Option<Side>,
     /// The client and the number of the operation that it has asked for.
     pub(crate) operation: Option<(ClientId, u64)>,
     /// Whether that client was paused, so that the operation begins later.
