@@ -15,6 +15,7 @@ pub(crate) struct Sides {
     /// The running clients, each with the server that it uses.
     pub(crate) clients: Vec<(ClientId, Option<ServerId>)>,
     pub(crate) usual: Vec<Partition>,
+    has_cuts: bool,
 }
 
 /// An item of the menu.
@@ -26,14 +27,27 @@ pub(crate) struct Partition {
     pub(crate) lines: Vec<String>,
 }
 
+fn has_cuts(world: &World) -> bool {
+    world.network().cuts().next().is_some()
+}
+
+/// The lines that make `partition` the only one. The command itself adds to earlier cuts.
+fn replacing_cuts(has_cuts: bool, partition: String) -> Vec<String> {
+    let heal = has_cuts.then(|| "heal all".to_owned());
+    heal.into_iter().chain([partition]).collect()
+}
+
+/// The lines of a named partition, unless the leader or the running majority that its name promises is missing.
+pub(crate) fn named_lines(world: &World, split: Split) -> Option<Vec<String>> {
+    let partition = split.among_running(world)?.to_string();
+    Some(replacing_cuts(has_cuts(world), partition))
+}
+
 impl Sides {
     /// `is_live` says that the run happens in `quorumscope serve`, where no line can wait for another.
     pub(crate) fn of(world: &World, view: &View, is_live: bool) -> Self {
-        let is_cut = cluster::has_cut_link(view);
         let named = |name, split: Split| {
-            // A partition only adds cuts, so earlier cuts would make its name false.
-            let mut lines = Vec::from_iter(is_cut.then(|| "heal all".to_owned()));
-            lines.push(split.among_running(world)?.to_string());
+            let lines = named_lines(world, split)?;
             let groups = groups_of(split, world)?;
             let sides = Command::Partition { groups }.to_string();
             Some(Partition { name, sides, lines })
@@ -61,6 +75,7 @@ impl Sides {
                 .into_iter()
                 .flatten()
                 .collect(),
+            has_cuts: has_cuts(world),
         }
     }
 
@@ -82,8 +97,8 @@ impl Sides {
         servers.chain(self.clients.iter().map(|(id, _)| (*id).into()))
     }
 
-    /// The line that parts `side` from all others, if each side has a server.
-    pub(crate) fn line(&self, side: &[Endpoint]) -> Option<String> {
+    /// The lines that part `side` from all others, if each side has a server.
+    pub(crate) fn lines(&self, side: &[Endpoint]) -> Option<Vec<String>> {
         let names = |is_chosen| {
             let own: Vec<_> = self
                 .endpoints()
@@ -92,7 +107,8 @@ impl Sides {
             let names: Vec<_> = own.iter().map(ToString::to_string).collect();
             matches!(own.first(), Some(Endpoint::Server(_))).then(|| names.join(" "))
         };
-        Some(format!("partition {} | {}", names(true)?, names(false)?))
+        let partition = format!("partition {} | {}", names(true)?, names(false)?);
+        Some(replacing_cuts(self.has_cuts, partition))
     }
 }
 
@@ -116,9 +132,8 @@ fn with_two_clients(world: &World, view: &View, minority: &Partition) -> Option<
         .servers
         .iter()
         .filter(|server| server.up && !server.paused && members.is_voter(server.id));
-    let mut majority = (running.rev().map(|server| server.id))
-        .filter(|id| other.contains(&ServerRef::from(*id).into()));
-    let (first, second) = (majority.next()?, majority.next());
+    let far_server = (running.rev().map(|server| server.id))
+        .find(|id| other.contains(&ServerRef::from(*id).into()))?;
     for (group, client) in [(own, near), (other, far)] {
         group.retain(|end| ![near, far].map(EndpointRef::Client).contains(end));
         group.push(EndpointRef::Client(client));
@@ -133,7 +148,7 @@ fn with_two_clients(world: &World, view: &View, minority: &Partition) -> Option<
             view.leader().filter(|leader| !leader.paused)?.id,
             ServerRef::Leader,
         ),
-        (far, first, first.into()),
+        (far, far_server, far_server.into()),
     ] {
         match offers::client(view, id) {
             None => lines.push(format!("client {id} open {name}")),
@@ -147,10 +162,6 @@ fn with_two_clients(world: &World, view: &View, minority: &Partition) -> Option<
             Some(_) => {}
         }
         conditions.push(format!("client {id} connected"));
-    }
-    if let Some(second) = second.filter(|_| offers::has_znodes(view)) {
-        // Otherwise this client would try the minority after the election, and wait there in vain.
-        lines.push(format!("client {far} servers {second} {first}"));
     }
     if !cluster::has_stopped_server(view) {
         conditions.push("caught up".to_owned());

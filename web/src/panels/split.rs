@@ -48,11 +48,12 @@ pub(super) fn SplitMenu(Props { sides, on }: &Props) -> Html {
         };
         html! { <button translate="no" key={end.to_string()} type="button" data-stays="" aria-pressed={is_chosen.to_string()} {onclick}>{ end.to_string() }</button> }
     };
+    let own = sides.lines(&chosen).unwrap_or_default();
     html! {
         <Popover class="split-menu" label="Split">
             <>{ for sides.usual.iter().map(|usual| button(usual.name, Some(usual.sides.clone()), usual.lines.clone())) }</>
             <fieldset><legend>{ "Or choose one side" }</legend>{ for sides.endpoints().map(toggle) }</fieldset>
-            { button("Split these off", sides.line(&chosen), Vec::from_iter(sides.line(&chosen))) }
+            { button("Split these off", own.last().cloned(), own) }
         </Popover>
     }
 }

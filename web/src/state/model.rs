@@ -33,7 +33,7 @@ mod violation;
 use std::rc::Rc;
 
 use quorumscope_core::history::{Player, Rehearsal, Restorer, RunError};
-use quorumscope_core::script::{self, Problem, Step};
+use quorumscope_core::script::{self, Command, Problem, Split, Step};
 use quorumscope_core::sim;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::{Scope, Subject, View, WholeView, state_of};
@@ -47,6 +47,7 @@ use super::snapshot;
 use crate::input::intent::Target;
 use crate::input::settings::{self, Attribute};
 use crate::menus::offers::{self, Offer};
+use crate::menus::split;
 
 pub(crate) use self::opening::Way;
 pub(crate) use self::steps::Performance;
@@ -292,7 +293,7 @@ impl Model {
         Ok(())
     }
 
-    /// Does what a link in the text around a figure says: `again`, `seed next`, or a line of the
+    /// Does what a link in the text around a figure says: `again`, `seed next`, `split`, or a line of the
     /// command language. `start` is where the figure begins. Time runs afterwards.
     pub fn follow_link(&mut self, line: &str, start: &str) -> Result<String, Complaint> {
         let done = match line.trim() {
@@ -324,10 +325,27 @@ impl Model {
                 })?;
                 String::new()
             }
+            "split" => self.split()?,
             line => self.run(line)?,
         };
         self.play();
         Ok(done)
+    }
+
+    /// Puts the leader in the minority, as the menu Split does.
+    fn split(&mut self) -> Result<String, Complaint> {
+        let world = self.player.world();
+        let Some(lines) = split::named_lines(world, Split::LeaderInMinority) else {
+            let text = self.refusal(&Command::Split(Split::LeaderInMinority).to_string());
+            let otherwise = "too few servers are running to form a majority without the leader";
+            let text = text.unwrap_or_else(|| otherwise.to_owned());
+            return Err(Complaint { column: None, text });
+        };
+        let mut outcome = Ok(String::new());
+        self.act_once(|model| {
+            outcome = (lines.iter()).try_fold(String::new(), |_, line| model.run(line));
+        });
+        outcome
     }
 
     /// Shows the run as its reader met it, for paper, and afterwards as it was.

@@ -2,6 +2,7 @@
 
 use quorumscope_core::history::Restorer;
 use quorumscope_core::ids::ServerId;
+use quorumscope_core::script::Command;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::leader_of;
 
@@ -182,4 +183,102 @@ fn a_split_round_a_crashed_leader_keeps_its_meaning_in_another_cluster() {
             assert_ne!(leader(&page), first, "{query}");
         }
     }
+}
+
+/// How many running servers the leader reaches, itself included.
+fn reached(page: &Page, leader: ServerId) -> usize {
+    let world = page.model.player().world();
+    let is_reached = |id: ServerId| !world.network().is_cut(leader.into(), id.into());
+    let nodes = world.nodes().iter();
+    nodes
+        .filter(|node| node.is_up() && is_reached(node.id()))
+        .count()
+}
+
+#[test]
+fn the_first_pages_split_replaces_earlier_cuts_and_leaves_a_running_majority() {
+    for protocol in ["raft", "zab"] {
+        let mut page = after(
+            &format!("seed=5&protocol={protocol}"),
+            "wait 1s; crash leader",
+        );
+        let refusal = |page: &mut Page| page.model.follow_link("split", "").unwrap_err().text;
+        assert!(refusal(&mut page).contains("no leader"));
+        page.run("wait 2s");
+        for _ in 0..3 {
+            let first = leader(&page);
+            page.call(|model| model.follow_link("split", "")).unwrap();
+            page.run("wait 3s");
+            assert_ne!(leader(&page), first, "{protocol}");
+            assert_eq!(reached(&page, leader(&page)), 3, "{protocol}");
+        }
+        for line in ["heal all", "wait 2s", "crash leader", "wait 3s"] {
+            page.run(line);
+        }
+        assert!(refusal(&mut page).contains("too few servers"));
+    }
+}
+
+#[test]
+fn chosen_sides_replace_earlier_cuts_and_no_split_changes_a_clients_servers() {
+    let mut page = after("seed=5", "wait 1s");
+    split(&mut page, "The same, with a client on each side");
+    assert!(!page.script().contains("client B servers"));
+    let sides = page.screen.snapshot.sides.clone();
+    let lines = sides.lines(&[ServerId::new(1).into()]).unwrap();
+    page.act(Action::Try(lines));
+    assert_eq!(reached(&page, ServerId::new(2)), 4);
+}
+
+/// For each request of the run, whether its server was with a majority. The run must still be split.
+fn sides_of_requests(page: &Page) -> Vec<bool> {
+    let player = page.model.player();
+    let commands = player.commands().iter();
+    let servers = commands.filter_map(|timed| match timed.command {
+        Command::DirectWrite { server } => server.resolve(None).ok(),
+        _ => None,
+    });
+    let half = usize::from(player.world().servers() / 2);
+    servers.map(|server| reached(page, server) > half).collect()
+}
+
+#[test]
+fn a_request_keeps_its_side_in_another_cluster_or_is_named_in_a_notice() {
+    let mut complete = 0;
+    for seed in 1..=4 {
+        for sides in [[false, true], [true, false]] {
+            for servers in [None, Some("3"), Some("9")] {
+                let mut page = after(&format!("seed={seed}"), "wait 1s");
+                let old = leader(&page);
+                split(&mut page, "The leader in the minority");
+                page.pause();
+                while leader(&page) == old {
+                    page.model.run("wait 10ms").unwrap();
+                }
+                for is_majority in sides {
+                    let server = if is_majority { leader(&page) } else { old };
+                    page.run(&format!("request {server}"));
+                }
+                match servers {
+                    Some(servers) => page.choose("[data-picker=servers]", servers),
+                    None => page.click("[data-protocol=zab]"),
+                }
+                let case = format!("seed {seed}, {sides:?}, {servers:?}");
+                if page.model.notices().is_empty() {
+                    assert_eq!(sides_of_requests(&page), sides, "{case}");
+                    complete += usize::from(servers.is_none());
+                } else {
+                    // Zab's cut-off leader steps down before the majority elects another.
+                    assert_eq!(
+                        (servers, sides_of_requests(&page)),
+                        (None, vec![true]),
+                        "{case}"
+                    );
+                    page.reads(".notice", "the minority's side, which has no leader");
+                }
+            }
+        }
+    }
+    // Under Zab, both outcomes occur.
+    assert!((1..8).contains(&complete), "{complete}");
 }
