@@ -19,6 +19,8 @@ const DOWNLOAD_MS = 60_000;
  * @property {(bookmark: string) => void} resumeLecture
  * @property {(title: string, text: string) => void} notify
  * @property {() => void} storeRun
+ * @property {() => void} useFreeRoom
+ * @property {() => boolean} hasUnsavedWork
  * @property {(name: string, text: string) => void} openFile
  * @property {(name: string, why: string) => void} refuseFile
  */
@@ -112,6 +114,9 @@ export class Runs {
     const openSource = () => !settings.has("compare") && handle.openSource(settings.has("file"));
     if (!this.#stores) return openSource();
     listen(this.#scope, "stamp", (event) => ((this.#stamp = detailOf(event)), this.restamp()));
+    listen(this.#scope, "new-entry", () => history.pushState(history.state, ""));
+    listen(window, "storage", () => this.#handle?.useFreeRoom());
+    listen(window, "beforeunload", (event) => this.#handle?.hasUnsavedWork() && event.preventDefault());
     listen(window, "pagehide", () => this.#handle?.storeRun());
     listen(document, "visibilitychange", () => document.hidden && this.#handle?.storeRun());
     listen(window, "popstate", () => this.#followHistory());

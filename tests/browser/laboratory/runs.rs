@@ -73,6 +73,35 @@ fn a_reload_and_back_keep_acts_branches_place_and_redo() {
 }
 
 #[test]
+fn back_returns_from_a_scenario_to_the_own_run_and_forward_to_the_scenario() {
+    let page = worked();
+    let before = document(&page);
+    page.click(".scenario button");
+    page.click("[data-scenario=first-election]");
+    page.wait_until("location.search === '?scenario=first-election' && !$('[data-undo]')");
+    page.eval("history.back()");
+    page.wait_until("!location.search.includes('scenario') && $('[data-undo]')");
+    assert_eq!(document(&page), before);
+    page.eval("history.forward()");
+    page.wait_until("location.search === '?scenario=first-election' && !$('[data-undo]')");
+}
+
+#[test]
+fn a_refused_run_holds_the_tab_open_until_another_tab_makes_room() {
+    const ASKS: &str = "!dispatchEvent(new Event('beforeunload', { cancelable: true }))";
+    let page = Page::still();
+    assert_eq!(page.eval(ASKS), false);
+    page.execute("for (let size = 1 << 22, key = 0; size >= 1; ) try { localStorage[key++] = 'x'.repeat(size); } catch { size >>= 1; }", &[]);
+    page.run("crash S2");
+    assert_eq!(page.eval(ASKS), true);
+    page.reads(".notice", "is full");
+    // The browser reports a change by a frame like one by another tab.
+    page.eval("document.body.appendChild(document.createElement('iframe')).contentWindow.localStorage.clear()");
+    page.wait_until(&format!("{RECENT}.length === 1 && !$('.notice')"));
+    assert_eq!(page.eval(ASKS), false);
+}
+
+#[test]
 fn another_protocol_is_a_branch_and_another_system_keeps_the_run() {
     let page = worked();
     let (before, time) = (document(&page), page.ask("cluster.time"));

@@ -62,6 +62,7 @@ impl Shell {
             Effect::Address { file, protocol } => {
                 ask("scenario", &Array::of2(&file.into(), &protocol.into()));
             }
+            Effect::NewEntry => ask("new-entry", &JsValue::NULL),
             Effect::Stamp {
                 stamp,
                 has_left_address,

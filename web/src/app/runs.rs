@@ -6,7 +6,7 @@ use super::element::Handle;
 use super::root::Msg;
 use crate::state::action::{Action, Request};
 use crate::state::lecture::Bookmark;
-use crate::state::library::Stamp;
+use crate::state::library::{Library, Stamp};
 
 #[wasm_bindgen]
 impl Handle {
@@ -66,6 +66,30 @@ impl Handle {
         if has_news {
             self.shell.changed();
         }
+    }
+
+    /// Stores the refused runs that fit now, because another tab has changed the storage.
+    #[wasm_bindgen(js_name = useFreeRoom)]
+    pub fn use_free_room(&self) {
+        if self.read_library(Library::is_refused) {
+            self.change(|model| {
+                if let Some(keeping) = &mut model.keeping {
+                    keeping.library.use_free_room();
+                }
+            });
+        }
+    }
+
+    /// Whether closing the tab would lose work.
+    #[wasm_bindgen(js_name = hasUnsavedWork)]
+    pub fn has_unsaved_work(&self) -> bool {
+        self.store_run();
+        self.read_library(Library::has_unsaved_work)
+    }
+
+    fn read_library(&self, read: fn(&Library) -> bool) -> bool {
+        let model = self.shell.model.borrow();
+        (model.keeping.as_ref()).is_some_and(|keeping| read(&keeping.library))
     }
 
     /// Opens the text of a file, or says what is wrong with it.

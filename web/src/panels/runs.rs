@@ -46,9 +46,9 @@ impl Controls {
         );
         html! {
             <div class={classes!(if is_in_menu { "narrow" } else { "run-controls" }, (!menu.can_undo && !menu.can_redo).then_some("untouched"))}>
-                <button type="button" class="undo-last" aria-label="Undo the last action" title="Undo the last action (Ctrl Z)" aria-disabled={(!menu.can_undo).to_string()}
+                <button type="button" class="undo-last" data-repeats="undo" aria-label="Undo the last action" title="Undo the last action (Ctrl Z)" aria-disabled={(!menu.can_undo).to_string()}
                     onclick={on.reform(|_: MouseEvent| Action::Undo(None))}>{ face(UNDO, "Undo") }</button>
-                <button type="button" class="redo" aria-label="Redo" title="Redo (Ctrl Shift Z)" aria-disabled={(!menu.can_redo).to_string()} onclick={self.ask(Request::Redo)}>{ face(REDO, "Redo") }</button>
+                <button type="button" class="redo" data-repeats="redo" aria-label="Redo" title="Redo (Ctrl Shift Z)" aria-disabled={(!menu.can_redo).to_string()} onclick={self.ask(Request::Redo)}>{ face(REDO, "Redo") }</button>
                 if menu.stores.is_some() {
                     <button type="button" class="start-again" {title} onclick={self.ask(Request::New)}>{ "Start again" }</button>
                 }
@@ -96,7 +96,8 @@ pub(crate) struct RefusalProps {
 #[function_component]
 pub(crate) fn RefusalNotice(props: &RefusalProps) -> Html {
     let controls = use_context::<Option<Controls>>().flatten();
-    let Some((why, controls)) = controls.and_then(|own| Some((own.menu.refusal?, own))) else {
+    let Some((why, controls)) = controls.and_then(|own| Some((own.menu.refusal?.reason(), own)))
+    else {
         return Html::default();
     };
     let is_current = controls.menu.is_current_refused;
@@ -194,7 +195,7 @@ fn focus_previous_run(event: &MouseEvent) -> Option<()> {
     run.unchecked_into::<HtmlElement>().focus().ok()
 }
 
-/// A removed run keeps the size of its row, and the place of its × stays empty, so a double click does no more than one.
+/// A removed run keeps the size of its row, so that the other rows stay where they are.
 fn row(entry: &Entry, controls: &Controls) -> Html {
     let (title, details) = match &entry.head {
         Ok(head) => (

@@ -73,8 +73,9 @@ impl Stories {
 
 /// What the page calls a branch.
 pub(crate) fn branch_name(branch: &BranchView) -> &str {
-    match branch.name.as_str() {
+    match branch.name.trim() {
         "main" => "first run",
+        "" => "unnamed branch",
         name => name,
     }
 }

@@ -44,6 +44,8 @@ pub(crate) enum Effect {
         file: &'static str,
         protocol: Option<&'static str>,
     },
+    /// Add an entry to the tab's history, so that Back returns to the run that was just left.
+    NewEntry,
     /// Have the tab's history name the run, and the step of Present.
     Stamp {
         stamp: Stamp,

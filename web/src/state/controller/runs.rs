@@ -6,7 +6,7 @@ use quorumscope_core::script::Protocol;
 
 use super::{Controller, Effect, Host, Pictures};
 use crate::state::action::{Request, Tab, Timer};
-use crate::state::library::Entry;
+use crate::state::library::{Entry, Objection, file_name};
 use crate::state::model::Model;
 use crate::state::pane::{CLIENTS, Pane};
 use crate::state::scenarios;
@@ -32,7 +32,7 @@ pub(crate) struct RunMenu {
     /// Whether the browser has refused to store a run.
     pub(crate) is_refused: bool,
     /// Why, until the reader dismisses that notice.
-    pub(crate) refusal: Option<&'static str>,
+    pub(crate) refusal: Option<Objection>,
     /// Whether the run on the screen is such a run.
     pub(crate) is_current_refused: bool,
     pub(crate) can_undo: bool,
@@ -108,12 +108,15 @@ impl<P: Pictures> Controller<P> {
             }
             Request::ChooseFile => self.effects.push(Effect::ChooseFile),
             Request::OpenFile { name, text } => model.open_file(&name, &text),
-            Request::SaveFile => self.effects.push(Effect::SaveFile {
-                name: format!("{}.scope", model.player().header().protocol),
-                text: model.file(),
-            }),
+            Request::SaveFile => {
+                let record = model.record();
+                let name = file_name(&record.subject().unwrap_or(record.head.protocol));
+                let text = model.file();
+                self.effects.push(Effect::SaveFile { name, text });
+                model.note_saved(false);
+            }
             Request::SaveAllFiles => {
-                model.store();
+                model.note_saved(true);
                 let files = model.keeping.as_ref().map(|own| own.library.files());
                 self.effects.extend(files.map(Effect::SaveFiles));
             }
@@ -192,6 +195,10 @@ impl<P: Pictures> Controller<P> {
             .then_some(CLIENTS)
             .or(self.desk.pane.map(Pane::word));
         (keeping.scenario, keeping.pane) = (self.desk.scenario, pane.map(str::to_owned));
+        if model.take_new_entry() {
+            // The old entry keeps its address and its stamp, so this effect goes before those that change them.
+            self.effects.insert(0, Effect::NewEntry);
+        }
     }
 
     /// Has the run stored, and the tab's history name it. A run that is being opened is replayed further instead.

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Library, Stamp, Versions};
+use super::refused::Refusal;
+use super::{Library, Objection, Stamp, Versions};
 
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Handover {
@@ -15,13 +16,12 @@ pub(crate) struct Handover {
     removed: BTreeMap<String, String>,
     stamp: Stamp,
     versions: Versions,
-    refused: BTreeMap<String, String>,
-    refusal: Option<String>,
+    refused: BTreeMap<String, Refusal>,
+    refusal: Option<Objection>,
 }
 
 impl Library {
     pub(crate) fn hand_over(&self) -> Handover {
-        let refused = self.refused.iter();
         Handover {
             stores: self.stores,
             tab: self.tab.remembered().clone(),
@@ -29,10 +29,8 @@ impl Library {
             removed: self.removed.remembered().clone(),
             stamp: self.stamp.clone(),
             versions: self.versions.clone(),
-            refused: refused
-                .map(|(id, why)| (id.clone(), (*why).into()))
-                .collect(),
-            refusal: self.refusal.map(str::to_owned),
+            refused: self.refused.runs.clone(),
+            refusal: self.refusal,
         }
     }
 
@@ -48,10 +46,6 @@ impl Library {
             self.removed.remember(id, text);
         }
         (self.stamp, self.versions) = (handover.stamp, handover.versions);
-        // The reasons are constants elsewhere, and an element moves to the full module only once.
-        for (id, why) in handover.refused {
-            self.refused.insert(id, why.leak());
-        }
-        self.refusal = handover.refusal.map(|why| &*why.leak());
+        (self.refused.runs, self.refusal) = (handover.refused, handover.refusal);
     }
 }

@@ -1,5 +1,7 @@
 //! Which runs make room for another. Only viewed runs ever do: an own run stays until the reader removes it.
 
+use serde::{Deserialize, Serialize};
+
 use super::record::{self, Record};
 use crate::browser::storage::{Refusal, Store};
 
@@ -26,37 +28,62 @@ pub(super) fn viewed_runs(store: &Store) -> Vec<Viewed> {
     viewed
 }
 
-/// Stores a run, and removes the viewed runs that are in its way. The error says why the text is only in memory.
+/// Why a run is only in memory.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) enum Objection {
+    TooLarge,
+    Denied,
+    Full,
+}
+
+impl Objection {
+    pub(crate) const fn reason(self) -> &'static str {
+        match self {
+            Self::TooLarge => "its scripts have more than 1 MB",
+            Self::Denied => "the browser does not let this page store anything",
+            Self::Full => "the browser's storage is full",
+        }
+    }
+}
+
+/// Stores a run if it fits beside all others.
+pub(super) fn put_in_free_room(store: &mut Store, name: &str, text: &str) -> Result<(), Objection> {
+    if text.len() > MAX_RUN_BYTES {
+        store.remember(name, text);
+        return Err(Objection::TooLarge);
+    }
+    store.set(name, text).map_err(|refusal| match refusal {
+        Refusal::Denied => Objection::Denied,
+        Refusal::Full => Objection::Full,
+    })
+}
+
+/// Stores a run, and removes the viewed runs that are in its way.
 pub(super) fn put(
     store: &mut Store,
     name: &str,
     text: &str,
     is_own: bool,
-) -> Result<(), &'static str> {
-    if text.len() > MAX_RUN_BYTES {
-        store.remember(name, text);
-        return Err("its scripts have more than 1 MB");
-    }
+) -> Result<(), Objection> {
+    let mut outcome = put_in_free_room(store, name, text);
     // Most calls end here, so their cost does not grow with the number of stored runs.
-    if is_own && store.set(name, text).is_ok() {
-        return Ok(());
+    if outcome == Err(Objection::TooLarge) || is_own && outcome.is_ok() {
+        return outcome;
     }
     let mut others = viewed_runs(store);
     others.retain(|other| other.name != name);
     let mut yielded = 0;
-    while let Err(refusal) = store.set(name, text) {
+    while outcome.is_err() {
         let Some(viewed) = others.get(yielded) else {
             // Their room has not helped, so the viewed runs return to it.
             for viewed in &others {
                 let _ = store.set(&viewed.name, &viewed.text);
             }
-            return Err(match refusal {
-                Refusal::Denied => "the browser does not let this page store anything",
-                Refusal::Full => "the browser's storage is full",
-            });
+            return outcome;
         };
         store.remove(&viewed.name);
         yielded += 1;
+        outcome = put_in_free_room(store, name, text);
     }
     if !is_own {
         let mut bytes = text.len();

@@ -7,22 +7,25 @@
 mod handover;
 mod limits;
 pub(crate) mod record;
-
-use std::collections::BTreeMap;
+mod refused;
 
 use quorumscope_core::script::Protocol;
 use quorumscope_core::spec::Ability;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::handover::Handover;
-pub(crate) use self::limits::{MAX_RUN_BYTES, MAX_VIEWED_RUNS};
+pub(crate) use self::limits::{MAX_RUN_BYTES, MAX_VIEWED_RUNS, Objection};
 use self::limits::{put, viewed_runs};
 use self::record::{Head, Record, Unreadable, Work};
+use self::refused::Refused;
 use crate::browser::storage::Store;
 use crate::browser::{Date, Math};
 
 const PREFIX: &str = "quorumscope.run:";
 const REMOVED_PREFIX: &str = "quorumscope.removed:";
+const MAX_NAME_WORDS: usize = 6;
+/// File systems allow names of 255 bytes, and a letter has up to four.
+const MAX_NAME_LETTERS: usize = 60;
 
 /// One of the recent runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -79,10 +82,9 @@ pub(crate) struct Library {
     pub(crate) stores: bool,
     pub(crate) stamp: Stamp,
     versions: Versions,
-    /// The own runs that the browser has refused, by their names, each with the reason. They are only in memory.
-    refused: BTreeMap<String, &'static str>,
-    /// Why the latest of them was refused, until the reader dismisses that notice.
-    pub(crate) refusal: Option<&'static str>,
+    refused: Refused,
+    /// Why the latest own run was refused, until the reader dismisses that notice.
+    pub(crate) refusal: Option<Objection>,
 }
 
 fn work_of(text: &str) -> Option<Work> {
@@ -111,6 +113,17 @@ fn now() -> u64 {
     Date::now() as u64
 }
 
+/// The name of a run's file: the first words of `about`, without slashes and other letters that such a name must not have.
+pub(crate) fn file_name(about: &str) -> String {
+    let start: String = about.chars().take(MAX_NAME_LETTERS).collect();
+    let words = start.split(|letter: char| !letter.is_alphanumeric());
+    let words = words.filter(|word| !word.is_empty()).take(MAX_NAME_WORDS);
+    match words.collect::<Vec<_>>()[..] {
+        [] => "run.scope".to_owned(),
+        ref words => format!("{}.scope", words.join("-")),
+    }
+}
+
 /// Whether two protocols run the same service, so that a run can go from one to the other.
 pub(crate) fn is_same_system(one: Protocol, other: Protocol) -> bool {
     one == other || one.has(Ability::Znodes) && other.has(Ability::Znodes)
@@ -132,10 +145,13 @@ impl Library {
             stores,
             stamp: Stamp::default(),
             versions: Versions::default(),
-            refused: BTreeMap::new(),
+            refused: Refused::default(),
             refusal: None,
         };
         library.begin_run(source);
+        if stores {
+            library.recall_refused();
+        }
         library
     }
 
@@ -184,11 +200,6 @@ impl Library {
         self.continue_run(None, &stored, opened);
     }
 
-    /// Whether the browser has refused the run that is shown.
-    pub(crate) fn is_current_refused(&self) -> bool {
-        (self.stamp.id.as_ref()).is_some_and(|id| self.refused.contains_key(id))
-    }
-
     /// Whether the shown run is an own one if it has this work.
     pub(crate) fn is_own(&self, work: &Work) -> bool {
         self.versions.source.as_ref() != Some(work)
@@ -196,7 +207,7 @@ impl Library {
 
     /// Stores the run that is shown. An own run is listed at once, and a viewed one when it `is_left`.
     pub(crate) fn store(&mut self, mut record: Record, is_left: bool) {
-        self.separate_refused();
+        self.store_refused();
         let work = record.work();
         let is_own = self.is_own(&work);
         let (last, id) = (self.versions.last.as_ref(), self.stamp.id.clone());
@@ -228,7 +239,7 @@ impl Library {
         record.head.saved = now();
         if let Some(id) = self.stamp.id.clone().filter(|_| lists) {
             self.versions.listed = Some(work);
-            self.list(id, &record.text(), is_own);
+            self.list(&id, &record.text(), is_own);
             // A refusal may have given the run another name.
             record.head.id.clone_from(&self.stamp.id);
         }
@@ -240,53 +251,6 @@ impl Library {
         }
         record.head.saved = 0;
         self.versions.last = Some(record);
-    }
-
-    /// Puts a run among the recent runs, and notes whether the browser has taken it.
-    fn list(&mut self, id: String, text: &str, is_own: bool) {
-        let earlier_refusal = self.refusal;
-        match put(&mut self.shared, &id, text, is_own) {
-            Ok(()) => _ = self.refused.remove(&id),
-            // A viewed run can be opened again where it came from, so a refusal needs no notice.
-            Err(why) if is_own && self.stores && self.refused.insert(id, why) != Some(why) => {
-                self.refusal = Some(why);
-            }
-            Err(_) => {}
-        }
-        let refusals = self.refused.len();
-        self.separate_refused();
-        if self.refused.len() < refusals {
-            self.refusal = earlier_refusal;
-        }
-        self.refusal.take_if(|_| self.refused.is_empty());
-    }
-
-    /// Gives a new name to each refused run whose name the browser's storage has, too. The stored run is then never hidden
-    /// by the refused one, nor overwritten once there is room, because another tab may have changed it meanwhile.
-    fn separate_refused(&mut self) {
-        let names: Vec<_> = self.shared.remembered().keys().cloned().collect();
-        for id in names {
-            let (Some(stored), Some(text)) = (self.shared.get_stored(&id), self.shared.get(&id))
-            else {
-                continue;
-            };
-            self.shared.forget(&id);
-            let why = self.refused.remove(&id);
-            if let Some(why) = why.filter(|_| work_of(&stored) != work_of(&text)) {
-                let (new_id, text) = with_free_name(&self.shared, &id, text);
-                self.shared.remember(&new_id, &text);
-                self.refused.insert(new_id.clone(), why);
-                if self.stamp.id == Some(id) {
-                    self.stamp.id = Some(new_id);
-                }
-            }
-        }
-    }
-
-    fn unlist(&mut self, id: &str) {
-        self.shared.remove(id);
-        self.refused.remove(id);
-        self.refusal.take_if(|_| self.refused.is_empty());
     }
 
     /// A link that is viewed twice needs only one entry.
@@ -358,12 +322,9 @@ impl Library {
         let file = |(number, record): (usize, &Record)| {
             let head = &record.head;
             let last = head.last.as_deref().unwrap_or_default();
-            let about = format!("{number:03} {} {last}", head.protocol);
-            // A command may hold slashes and other letters that a file's name must not have.
-            let words = about.split(|letter: char| !letter.is_ascii_alphanumeric());
-            let words: Vec<_> = words.filter(|word| !word.is_empty()).take(6).collect();
+            let about = (record.subject()).unwrap_or_else(|| format!("{} {last}", head.protocol));
             Some(File {
-                name: format!("{}.scope", words.join("-")),
+                name: file_name(&format!("{number:03} {about}")),
                 text: record.file()?,
                 saved: head.saved,
             })
@@ -384,11 +345,7 @@ impl Library {
         }
         // The slots have made room for the copy. If the browser still refuses it, it stays in memory.
         let _ = self.removed.set(&removed_id, &text);
-        for id in self.refused.clone().into_keys() {
-            if let Some(text) = self.shared.get(&id) {
-                self.list(id, &text, true);
-            }
-        }
+        self.store_refused();
         Some(removed_id)
     }
 
@@ -396,11 +353,9 @@ impl Library {
     pub(crate) fn restore(&mut self, id: &str) -> Option<String> {
         let (listed_id, text) = with_free_name(&self.shared, id, self.removed.get(id)?);
         let is_own = record::read_viewed(&text).is_none();
-        self.list(listed_id.clone(), &text, is_own);
-        // A run that the browser refuses needs its copy after a reload.
-        if !self.refused.contains_key(&listed_id) {
-            self.removed.remove(id);
-        }
+        // If the browser refuses the run, its copy needs this room in the tab.
+        self.removed.remove(id);
+        self.list(&listed_id, &text, is_own);
         Some(listed_id)
     }
 }

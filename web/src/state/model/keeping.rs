@@ -14,7 +14,7 @@ use crate::state::disaster::FoundDisaster;
 use crate::state::draft::{Draft, modernize};
 use crate::state::lecture::Bookmark;
 use crate::state::library::record::{Head, Record, VERSION, Watching, Work};
-use crate::state::library::{Entry, Library, MAX_RUN_BYTES};
+use crate::state::library::{Entry, Library, MAX_RUN_BYTES, Stamp};
 use crate::state::pane::Pane;
 use crate::state::scenarios::{self, PLAIN, SCENARIOS};
 
@@ -34,6 +34,8 @@ pub(crate) struct Keeping {
     pub(super) clock: fn() -> f64,
     /// Whether a run that was opened is about to take this one's place.
     pub(super) is_replaced: bool,
+    /// The stamp of the run that this one has just replaced, until the tab's history has followed.
+    left: Option<Stamp>,
     /// Where Present stood before a reload, until the run is there again.
     pub(crate) bookmark: Option<Bookmark>,
 }
@@ -50,6 +52,7 @@ impl Model {
             opening: None,
             clock,
             is_replaced: false,
+            left: None,
             bookmark: None,
         }));
     }
@@ -185,6 +188,26 @@ impl Model {
         news(self) != before
     }
 
+    /// Notes that the reader has saved this run as a file, or all runs.
+    pub(crate) fn note_saved(&mut self, is_all: bool) {
+        self.store();
+        if let Some(keeping) = &mut self.keeping {
+            keeping.library.note_saved(is_all);
+        }
+    }
+
+    /// Whether this run has just replaced another, to which Back should return. A new size or seed for an untouched cluster
+    /// adds no entry to the tab's history, and a run from the address has its entry already.
+    pub(crate) fn take_new_entry(&mut self) -> bool {
+        let Some(left) = (self.keeping.as_mut()).and_then(|keeping| keeping.left.take()) else {
+            return false;
+        };
+        let is_prepared = self.is_scenario() || self.example().is_some();
+        (self.keeping.as_ref()).is_some_and(|keeping| {
+            keeping.library.stores && !keeping.is_addressed && (left.id.is_some() || is_prepared)
+        })
+    }
+
     fn store_as(&mut self, is_left: bool) {
         let record = self.keeping.is_some().then(|| self.record());
         let (Some(keeping), Some(record)) = (&mut self.keeping, record) else {
@@ -210,6 +233,7 @@ impl Model {
             && self.saved_run().is_none_or(|saved| saved.is_err());
         self.store_as((leaves_script || self.player.is_edited()) && !self.is_built_in());
         let mut keeping = self.keeping.take()?;
+        (keeping.left).get_or_insert_with(|| keeping.library.stamp.clone());
         keeping.library.begin_run(next_source);
         (keeping.opening, keeping.is_replaced, keeping.is_addressed) = (None, false, false);
         Some(keeping)

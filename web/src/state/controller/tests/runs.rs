@@ -5,7 +5,65 @@ use quorumscope_core::time::Time;
 use serde_json::Value;
 
 use super::page::Page;
-use crate::state::action::Action;
+use crate::state::action::{Action, Request};
+use crate::state::controller::Effect;
+
+#[test]
+fn back_has_an_entry_for_an_own_run_and_before_a_scenario_but_none_for_another_size() {
+    let mut page = Page::still();
+    let adds_entry = |page: &mut Page, step: &dyn Fn(&mut Page)| {
+        page.effects.clear();
+        step(page);
+        let mut history = page.effects.iter().filter(|effect| {
+            matches!(
+                effect,
+                Effect::NewEntry | Effect::Address { .. } | Effect::Stamp { .. }
+            )
+        });
+        let is_first = history.next() == Some(&Effect::NewEntry);
+        assert!(history.all(|effect| *effect != Effect::NewEntry));
+        is_first
+    };
+    assert!(!adds_entry(&mut page, &|page| page.choose("[data-picker=servers]", "3")));
+    assert!(!adds_entry(&mut page, &|page| page.run("crash S2")));
+    assert!(adds_entry(&mut page, &|page| page.push("Start again")));
+    for way in ["[data-scenario=znodes]", "[data-example]"] {
+        page.click(".scenario button");
+        assert!(adds_entry(&mut page, &|page| page.click(way)), "{way}");
+    }
+}
+
+#[test]
+fn a_run_is_saved_under_its_title() {
+    for (script, expected) in [
+        ("protocol zab", "zab.scope"),
+        (
+            "title \"Woche 3: Führung/Wahl\"",
+            "Woche-3-Führung-Wahl.scope",
+        ),
+        ("title \"../?\"", "run.scope"),
+    ] {
+        let mut page = Page::still();
+        page.load(script);
+        page.act(Action::Runs(Request::SaveFile));
+        let name = page.effects.iter().find_map(|effect| match effect {
+            Effect::SaveFile { name, .. } => Some(name.as_str()),
+            _ => None,
+        });
+        assert_eq!(name, Some(expected));
+    }
+}
+
+#[test]
+fn a_branch_whose_name_is_emptied_keeps_a_label() {
+    let mut page = Page::still();
+    page.run("crash S2");
+    page.click(".undo-last");
+    for name in ["", "  "] {
+        page.act(Action::Rename(name.into()));
+        page.reads("[data-branch='1']", "unnamed branch");
+    }
+}
 
 #[test]
 fn a_new_run_keeps_the_readers_settings_and_picture() {

@@ -7,7 +7,7 @@ use super::*;
 use crate::browser::fake::{Storage, WINDOW, Window, clock};
 use crate::state::launch::launch;
 use crate::state::lecture::Lecture;
-use crate::state::library::MAX_VIEWED_RUNS;
+use crate::state::library::{MAX_VIEWED_RUNS, Objection};
 use crate::state::model::Way;
 
 const BLANK: &str = "servers 1\n";
@@ -179,6 +179,84 @@ fn no_run_with_acts_is_ever_removed_and_no_other_run_counts_as_one() {
 }
 
 #[test]
+fn every_act_stays_listed_while_the_storage_fills_and_is_stored_once_there_is_room() {
+    const QUOTA: usize = 300_000;
+    for seed in 1..=3 {
+        let mut random = Random::new(seed, Stream::Workload);
+        let mut draw = |bound: usize| Bits(random.draw()).below(bound as u64) as usize;
+        let local = Storage {
+            quota: Some(QUOTA),
+            ..Storage::default()
+        };
+        let mut tabs = [(); 2].map(|()| (Box::new(Tab::open(&local)), Vec::new()));
+        let mut refusals = 0;
+        for step in 0..70 {
+            let (place, kind) = (draw(2), draw(12));
+            let (tab, acts) = &mut tabs[place];
+            match kind {
+                0 | 1 => {
+                    let mut items = local.items.borrow_mut();
+                    let used: usize = items.values().map(String::len).sum();
+                    let filler = items.entry("another site".into()).or_default();
+                    filler.push_str(&"x".repeat(QUOTA - used));
+                }
+                2 => {
+                    local.items.borrow_mut().remove("another site");
+                    for (tab, _) in &mut tabs {
+                        tab.library().use_free_room();
+                        assert!(
+                            !tab.library().has_unsaved_work(),
+                            "seed {seed}, step {step}"
+                        );
+                    }
+                }
+                3..=6 => {
+                    tab.act(step);
+                    acts.push(format!("/mine-{step}-"));
+                }
+                7 | 8 => tab.reload(),
+                _ => look(tab, step, &mut draw),
+            }
+            let stored: String = own_runs(&local).into_iter().map(|run| run.1).collect();
+            for (tab, acts) in &mut tabs {
+                let library = tab.library();
+                let entries = library.entries().into_iter();
+                let listed: String = entries.filter_map(|run| library.recent(&run.id)).collect();
+                for act in acts {
+                    assert!(listed.contains(&*act), "seed {seed}, step {step}: {act}");
+                    let is_refused = !stored.contains(&*act);
+                    assert!(
+                        !is_refused || library.has_unsaved_work(),
+                        "seed {seed}, step {step}"
+                    );
+                    refusals += usize::from(is_refused);
+                }
+            }
+        }
+        assert!(refusals > 0, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_refused_run_that_is_saved_as_a_file_holds_the_tab_open_only_after_another_change() {
+    let mut tab = Tab::open(&Storage {
+        quota: Some(0),
+        ..Storage::default()
+    });
+    tab.act(0);
+    tab.model.note_saved(false);
+    tab.model.run("wait 5ms").unwrap();
+    tab.model.store();
+    assert!(!tab.library().has_unsaved_work());
+    tab.act(1);
+    tab.model.new_run();
+    tab.model.note_saved(false);
+    assert!(tab.library().has_unsaved_work());
+    tab.model.note_saved(true);
+    assert!(!tab.library().has_unsaved_work());
+}
+
+#[test]
 fn an_own_run_outlasts_21_questions_or_examples_and_the_list_shows_each_question() {
     let local = Storage::default();
     let mut tab = Tab::open(&local);
@@ -225,7 +303,7 @@ fn a_full_storage_keeps_its_runs_offers_all_as_files_and_takes_a_refused_run_onc
         count += 1;
     }
     tab.model.new_run();
-    assert_eq!(tab.library().refusal, Some("the browser's storage is full"));
+    assert_eq!(tab.library().refusal, Some(Objection::Full));
     assert_eq!(own_runs(&local).len(), count - 1);
 
     let files = tab.library().files();
@@ -569,7 +647,7 @@ fn a_reload_keeps_an_addressed_file_whose_branch_is_removed() {
 }
 
 #[test]
-fn a_restored_run_that_a_full_storage_refuses_can_be_restored_after_a_reload() {
+fn a_restored_run_that_a_full_storage_refuses_is_stored_after_a_reload() {
     let mut tab = Tab::open(&Storage::default());
     tab.act(0);
     tab.model.new_run();
@@ -582,6 +660,5 @@ fn a_restored_run_that_a_full_storage_refuses_can_be_restored_after_a_reload() {
     assert_eq!(tab.model.recent_runs().len(), 1);
     tab.window.local.quota = None;
     tab.reload();
-    tab.library().restore(&id);
     assert_eq!(own_runs(&tab.window.local).len(), 1);
 }
