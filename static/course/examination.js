@@ -411,8 +411,6 @@ function askToFinish() {
   });
   const question = made("div", "", { className: "unanswered", role: "alert" });
   question.append(made("p", `${subject} no answer yet. Once you have seen the result, you cannot add answers.`), back, " ", button("End the attempt anyway", finish));
-  // Scrolling may bring these buttons under the pointer, so the second half of a double click does not count.
-  question.addEventListener("click", (event) => event.detail > 1 && event.stopPropagation(), { capture: true });
   foot.querySelector(".unanswered")?.remove();
   foot.append(question);
   back.focus({ preventScroll: true });

@@ -1,5 +1,6 @@
 // Starts the module of trace.html, and hands it the files and keys that reach the document.
 
+import { guardDoubleClicks } from "../element/clicks.js";
 import { compile } from "../element/compile.js";
 import { panic, panicMessage, startGuarded } from "../element/guard.js";
 import { watchTranslation } from "../element/translation.js";
@@ -53,6 +54,7 @@ export async function start(bindings, module, samples) {
   await startGuarded(bindings, await compile(new Blob([decode(module)]).stream()));
   const root = /** @type {HTMLElement} */ (document.getElementById("page"));
   watchTranslation(root);
+  guardDoubleClicks();
   panic.addEventListener("abort", () => {
     const drawn = document.createElement("div");
     drawn.append(...root.childNodes);

@@ -117,6 +117,7 @@ export class Figure {
   #direct(moments, steps, { recording = "", hasLanes, account }) {
     const [picture, caption] = [make("div", { className: "picture" }), make("p", { className: "caption" })];
     const play = make("button", { className: "play" });
+    play.dataset.repeats = "play";
     const laboratory = make("a", { target: "_blank" }, "Replay in the laboratory ↗");
     let [shown, isPlaying] = [0, false];
     /** @type {((time: number) => string) | undefined} */

@@ -398,7 +398,7 @@ impl Chapter {
         Ok(whole(
             title,
             EXAMINATION_FILES,
-            "<body class=\"text\">",
+            "<body class=\"text\" data-quorum-page>",
             &main,
         ))
     }

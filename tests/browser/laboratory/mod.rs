@@ -10,6 +10,7 @@ mod controls;
 pub(crate) mod crowded;
 mod diagram;
 mod disaster;
+mod double_clicks;
 mod download;
 mod etcd;
 mod faults;

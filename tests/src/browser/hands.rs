@@ -8,7 +8,11 @@ use fantoccini::actions::{
 };
 use fantoccini::key::Key;
 use serde_json::{Value, json};
-use std::time::Duration;
+use std::time::{Duration, Instant};
+
+/// Two presses make a double click if they are this close in time, and in pixels.
+const DOUBLE_CLICK: Duration = Duration::from_millis(520);
+const DOUBLE_CLICK_DISTANCE: f64 = 10.0;
 
 /// How long a finger stays for a long press.
 const LONG_PRESS: Duration = Duration::from_millis(800);
@@ -101,7 +105,7 @@ impl Browser {
                 actions = actions.then(move_to(x0 + (x1 - x0) * part, y0 + (y1 - y0) * part));
             }
         }
-        self.perform(actions.then(up(MOUSE_BUTTON_LEFT)));
+        self.press_at(*first, actions.then(up(MOUSE_BUTTON_LEFT)));
     }
 
     /// Touches the middle of an element with a finger.
@@ -193,7 +197,7 @@ impl Browser {
         for _ in 0..times {
             actions = actions.then(down(button)).then(up(button));
         }
-        self.perform(actions);
+        self.press_at((x, y), actions);
     }
 
     #[track_caller]
@@ -202,7 +206,20 @@ impl Browser {
         let finger = TouchActions::new("finger".to_owned());
         let touching = finger.then(move_to(x, y)).then(down(MOUSE_BUTTON_LEFT));
         let held = touching.then(PointerAction::Pause { duration });
-        self.perform(held.then(up(MOUSE_BUTTON_LEFT)));
+        self.press_at((x, y), held.then(up(MOUSE_BUTTON_LEFT)));
+    }
+
+    /// Performs actions that press at a place. Like a person, it pauses so that two presses make no double click.
+    #[track_caller]
+    fn press_at(&self, (x, y): (f64, f64), actions: impl Into<fantoccini::actions::Actions>) {
+        let last = *self.last_press.lock().unwrap();
+        if let Some(((last_x, last_y), time)) = last
+            && (x - last_x).hypot(y - last_y) <= DOUBLE_CLICK_DISTANCE
+        {
+            std::thread::sleep(DOUBLE_CLICK.saturating_sub(time.elapsed()));
+        }
+        self.perform(actions);
+        *self.last_press.lock().unwrap() = Some(((x, y), Instant::now()));
     }
 
     #[track_caller]

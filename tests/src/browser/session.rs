@@ -7,8 +7,8 @@ use fantoccini::Client;
 use fantoccini::error::CmdError;
 use serde_json::{Value, json};
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 /// How long a call waits for what it acts on. The limit only ends a test that hangs, so it lies far beyond the delays of a
@@ -26,6 +26,8 @@ pub struct Browser {
     address: String,
     /// Whether the test has used DevTools, whose settings would outlast it in the window.
     has_used_devtools: AtomicBool,
+    /// Where and when the last click or touch has ended.
+    pub(super) last_press: Mutex<Option<((f64, f64), Instant)>>,
 }
 
 /// What every script of a test may use: `$` finds the first element of a selector, `$$` all of them,
@@ -65,6 +67,7 @@ impl Browser {
             chromium,
             address: site.address().to_owned(),
             has_used_devtools: AtomicBool::new(false),
+            last_press: Mutex::new(None),
         };
         // What was asked for and logged before is nobody's concern.
         browser.requests();

@@ -143,7 +143,7 @@ fn phase_strip(screen: &Screen, model: &Model) -> Html {
 
 fn request_buttons(screen: &Screen) -> Html {
     let usual = html! {
-        <button key="request" type="button" class="request" data-act="request" title="Add one entry to the leader's log (C)"
+        <button key="request" type="button" class="request" data-act="request" data-repeats="request" title="Add one entry to the leader's log (C)"
             onclick={screen.on.reform(|_: MouseEvent| Action::Do(Favourite::Write))}>{ "Request" }</button>
     };
     let rivals = cluster::rivals(&screen.view, screen.desk.selected_server());
@@ -255,7 +255,7 @@ fn button(
     disabled: bool,
     onclick: Callback<MouseEvent>,
 ) -> Html {
-    html! { <button type="button" {class} {disabled} aria-label={label} title={label} {onclick}>{ icon(path) }</button> }
+    html! { <button type="button" {class} {disabled} data-repeats={(class == "play").then_some(class)} aria-label={label} title={label} {onclick}>{ icon(path) }</button> }
 }
 
 #[derive(Properties, PartialEq)]

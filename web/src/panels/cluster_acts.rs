@@ -43,8 +43,9 @@ fn button(act: &ClusterAct, refused: &Refused, on: &Callback<Action>) -> Html {
     let lines = act.lines.as_ref();
     let title = lines.map_or_else(Clone::clone, |lines| lines.join("\n"));
     let command = lines.ok().and_then(|lines| lines.last().cloned());
+    let repeats = matches!(handle, "request" | "add-client").then_some(handle);
     html! {
-        <button key={handle} type="button" data-act={handle} data-command={command} {title}
+        <button key={handle} type="button" data-act={handle} data-repeats={repeats} data-command={command} {title}
             aria-disabled={lines.is_err().then_some("true")} data-stays={lines.is_err().then_some("")} {onclick}>{ act.label }</button>
     }
 }

@@ -46,14 +46,14 @@ pub(crate) fn Compare(props: &CompareProps) -> Html {
             <div class="acts">
                 <span id="acts-of-each">{ "Each leader" }</span>
                 <div role="group" aria-labelledby="acts-of-each">
-                    <button type="button" title="Add one entry to each leader's log: request leader" onclick={run("request leader")}>{ "Request" }</button>
+                    <button type="button" data-repeats="request" title="Add one entry to each leader's log: request leader" onclick={run("request leader")}>{ "Request" }</button>
                     { for ACTS.iter().map(|(label, line, says)| html! { <button type="button" class="harmful" aria-label={*says} title={format!("{says}: {line}")} onclick={run(line)}>{ label }</button> }) }
                 </div>
                 <span>{ "Both" }</span>
                 <div role="group" aria-label="All servers of both">
                     <button type="button" onclick={favour(Favourite::BringBack)}>{ "Bring back" }</button>
                     <button type="button" onclick={run("heal all")}>{ "Heal links" }</button>
-                    <button type="button" onclick={favour(Favourite::Write)}>{ "Write" }</button>
+                    <button type="button" data-repeats="write" onclick={favour(Favourite::Write)}>{ "Write" }</button>
                 </div>
                 <p class="refusal" role="status">{ props.refused.clone() }</p>
             </div>

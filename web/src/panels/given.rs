@@ -221,8 +221,8 @@ impl Grid {
             <tr>
                 <th key="server" scope="row">
                     <span>{ &server }</span>
-                    <button type="button" aria-label={format!("Remove the last entry of {server}")} disabled={length == fields} onclick={remove}>{ "−" }</button>
-                    <button type="button" aria-label={format!("Add an entry to {server}")} disabled={length > self.last_column(row)} onclick={add}>{ "+" }</button>
+                    <button type="button" data-repeats={format!("shorten {server}")} aria-label={format!("Remove the last entry of {server}")} disabled={length == fields} onclick={remove}>{ "−" }</button>
+                    <button type="button" data-repeats={format!("lengthen {server}")} aria-label={format!("Add an entry to {server}")} disabled={length > self.last_column(row)} onclick={add}>{ "+" }</button>
                 </th>
                 { for (0..=self.last_column(row)).map(|column| html! { <td key={column} class={(column == fields).then_some("first-entry")}>{ self.cell((row, column), &server) }</td> }) }
             </tr>

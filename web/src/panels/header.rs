@@ -94,7 +94,7 @@ fn tools(props: &HeaderProps) -> Html {
             <button type="button" title="Repeat a script with several values of a setting" onclick={button(Action::Pane(Some(Pane::Sweep)))}>{ "Sweep a setting" }</button>
             <hr />
             <button type="button" onclick={button(Action::Legend)}>{ if props.legend { "Hide the legend" } else { "Show the legend" } }</button>
-            <button type="button" data-stays="" onclick={button(Action::Theme)}>{ format!("Theme: {}", props.theme.name()) }</button>
+            <button type="button" data-stays="" data-repeats="theme" onclick={button(Action::Theme)}>{ format!("Theme: {}", props.theme.name()) }</button>
             <hr />
             <button type="button" aria-haspopup="dialog" onclick={button(Action::Help)}>{ "Help" }</button>
             <a class="manual" href={format!("{}manual/laboratory.html", props.folder)}>{ "Manual" }</a>

@@ -264,13 +264,13 @@ fn buttons(props: &LessonProps) -> Html {
             let class = (!props.shown.asks()).then_some("primary");
             // A button that is really disabled would lose the keyboard's focus at each step.
             let onclick = (!is_under_way).then(|| go(|| Action::NextNote));
-            html! { <button type="button" {class} aria-disabled={is_under_way.then_some("true")} {onclick}>{ "Go on" }</button> }
+            html! { <button type="button" {class} data-repeats="next" aria-disabled={is_under_way.then_some("true")} {onclick}>{ "Go on" }</button> }
         }
     };
     html! {
         <>
             <span class="place">{ for place.filter(|place| !place.is_left).map(|place| format!("{} of {}", place.part, place.parts)) }</span>
-            <button type="button" disabled={is_first} onclick={go(|| Action::PreviousNote)}>{ "Back" }</button>
+            <button type="button" data-repeats="back" disabled={is_first} onclick={go(|| Action::PreviousNote)}>{ "Back" }</button>
             { way_on }
         </>
     }

@@ -200,8 +200,8 @@ pub(crate) fn bar(
                     { button("play", if model.playback.playing { "Pause" } else { "Play" }, Action::Toggle, on) }
                 }
                 if !steps.is_empty() {
-                    <button type="button" data-present="back" aria-label="Previous step" aria-disabled={is_first.then_some("true")} onclick={go(Action::PreviousNote)}>{ "‹" }</button>
-                    <button type="button" data-present="next" aria-disabled={next.is_none().then_some("true")} onclick={go(Action::NextNote)}>
+                    <button type="button" data-present="back" data-repeats="back" aria-label="Previous step" aria-disabled={is_first.then_some("true")} onclick={go(Action::PreviousNote)}>{ "‹" }</button>
+                    <button type="button" data-present="next" data-repeats="next" aria-disabled={next.is_none().then_some("true")} onclick={go(Action::NextNote)}>
                         <span>{ next.as_deref().unwrap_or("This is the last step") }</span>
                     </button>
                 }

@@ -14,7 +14,7 @@ pub(crate) fn buttons(usual: Html, rivals: &[Rival], on: &Callback<Action>) -> H
         let handle = rival.is_default.then_some("request");
         let action = Action::Intent(Intent::Run(line.clone()));
         html! {
-            <button key={handle.unwrap_or(&name)} type="button" data-act={handle} data-request={name.clone()} data-command={line.clone()} title={line}
+            <button key={handle.unwrap_or(&name)} type="button" data-act={handle} data-request={name.clone()} data-command={line.clone()} data-repeats={line.clone()} title={line}
                 onclick={on.reform(move |_: MouseEvent| action.clone())}>
                 { &name }<span class="unseen">{ " (" }</span><small>{ &rival.term }</small><span class="unseen">{ ")" }</span>
             </button>

@@ -89,7 +89,7 @@ fn Buttons(props: &ButtonsProps) -> Html {
         // Time waits for the answer.
         let disabled = props.asks && !matches!(action, Action::StepBack);
         html! {
-            <button type="button" {class} {disabled} aria-label={label} title={label} onclick={move |_: MouseEvent| on.emit(action.clone())}>{ icon(path) }</button>
+            <button type="button" {class} {disabled} data-repeats={class} aria-label={label} title={label} onclick={move |_: MouseEvent| on.emit(action.clone())}>{ icon(path) }</button>
         }
     };
     let (label, path) = if props.playing {
@@ -140,8 +140,8 @@ fn SpeedSlider(props: &SpeedProps) -> Html {
                 {oninput}
             />
             <button type="button" class="adapts" data-stays="" aria-pressed={props.adapts.to_string()} title={ADAPTS} onclick={adapt}>{ "Hurry through quiet stretches" }</button>
-            <button type="button" data-stays="" onclick={props.on.reform(|_: MouseEvent| Action::PreviousTurn)}>{ "Previous key moment" }</button>
-            <button type="button" data-stays="" onclick={props.on.reform(|_: MouseEvent| Action::NextTurn)}>{ "Next key moment" }</button>
+            <button type="button" data-stays="" data-repeats="previous-turn" onclick={props.on.reform(|_: MouseEvent| Action::PreviousTurn)}>{ "Previous key moment" }</button>
+            <button type="button" data-stays="" data-repeats="next-turn" onclick={props.on.reform(|_: MouseEvent| Action::NextTurn)}>{ "Next key moment" }</button>
         </Popover>
     }
 }

@@ -168,7 +168,7 @@ fn controls(scene: &State) -> Html {
                   is_folded,
                   key: Option<&'static str>| {
         html! {
-            <button data-act={act} aria-disabled={target.is_none().to_string()} aria-keyshortcuts={key}
+            <button data-act={act} data-repeats={act} aria-disabled={target.is_none().to_string()} aria-keyshortcuts={key}
                 onclick={target.map(|target| seek(scene, is_folded).reform(move |_| target))}>{ text }</button>
         }
     };

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use super::focus::use_node_focus;
 use super::sessions::kill_or_restart;
-use super::{Open, Props, acts, button, header};
+use super::{Open, Props, acts, button, header, repeating_button};
 use crate::fixed::Fixed;
 use crate::input::intent::{Intent, Target};
 use crate::menus::offers::{self, Offer, gentle, harmful};
@@ -154,7 +154,7 @@ fn tree_controls(
                         { range }
                     </p>
                 }
-                { for start.map(|act| button(&act, on)) }
+                { for start.map(|act| repeating_button(&act, Some("add-client"), on)) }
             </footer>
         </div>
     }

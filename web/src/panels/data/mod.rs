@@ -235,7 +235,12 @@ fn menu_of(target: Target, on: &Callback<Action>) -> Callback<MouseEvent> {
 
 /// A button without a key, so that it keeps the focus when Pause turns into Resume.
 fn button(act: &Offer, on: &Callback<Action>) -> Html {
+    repeating_button(act, None, on)
+}
+
+/// With `repeats`, the button can be pressed quickly in a row; see `static/element/clicks.js`.
+fn repeating_button(act: &Offer, repeats: Option<&'static str>, on: &Callback<Action>) -> Html {
     let line = act.line.clone();
     let onclick = on.reform(move |_: MouseEvent| Action::Intent(Intent::Run(line.clone())));
-    html! { <button type="button" class={act.harmful.then_some("harmful")} title={act.line.clone()} data-command={act.line.clone()} {onclick}>{ &act.label }</button> }
+    html! { <button type="button" class={act.harmful.then_some("harmful")} title={act.line.clone()} data-command={act.line.clone()} data-repeats={repeats} {onclick}>{ &act.label }</button> }
 }

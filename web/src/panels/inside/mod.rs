@@ -54,8 +54,8 @@ pub(crate) fn Inside(props: &InsideProps) -> Html {
             </div>
             <div class="stepper">
                 <p class="hint" role="status">{ shown.remark.as_deref().unwrap_or_default() }</p>
-                <button type="button" data-go="back" title={format!("Go back to the previous event of {server}")} onclick={wish(Wish::Back)}>{ "‹ Last event" }</button>
-                <button type="button" data-go="next" title={format!("Run to the next event of {server}")} onclick={wish(Wish::On(None))}>{ "Next event ›" }</button>
+                <button type="button" data-go="back" data-repeats="last-event" title={format!("Go back to the previous event of {server}")} onclick={wish(Wish::Back)}>{ "‹ Last event" }</button>
+                <button type="button" data-go="next" data-repeats="next-event" title={format!("Run to the next event of {server}")} onclick={wish(Wish::On(None))}>{ "Next event ›" }</button>
                 <button type="button" data-go="rule" disabled={wanted.is_none()} title={format!("Run until this rule next decides on {server}")}
                     onclick={wish(Wish::On(wanted.map(|place| rules[place].name)))}>
                     { wanted.map_or_else(|| "Run to a rule".to_owned(), |place| format!("Run to rule {}", place + 1)) }

@@ -162,7 +162,7 @@ fn tools(host: &NodeRef, all: &UseStateHandle<bool>, zoom: Option<&UseStateHandl
                   sign,
                   is_off: bool,
                   onclick: Callback<MouseEvent>| {
-        html! { <button type="button" {class} aria-label={what} title={what} aria-disabled={is_off.then_some("true")} {onclick}>{ icon(sign) }</button> }
+        html! { <button type="button" {class} data-repeats={(class == "zoom").then_some(what)} aria-label={what} title={what} aria-disabled={is_off.then_some("true")} {onclick}>{ icon(sign) }</button> }
     };
     let zoom_to = |what, sign, zoom: &UseStateHandle<u8>, level: u8| {
         let setter = zoom.setter();

@@ -91,7 +91,7 @@ impl Hands {
             {
                 pointed.target = Target::Link(message.from, message.to);
             }
-            // The second click of a double click has the detail 2, and a program's click has 0.
+            // A program's click has the detail 0, and only ever selects.
             if event.detail() == 1
                 && self.acting.map(Target::Server).as_ref() == Some(&pointed.target)
             {
