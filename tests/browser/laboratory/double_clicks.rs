@@ -8,13 +8,15 @@ use serde_json::json;
 const DOUBLE_CLICK_ALL: &str = "
     const root = $('quorum-scope').shadowRoot, heard = new Set();
     root.addEventListener('click', event => event.detail === 2 && heard.add(event.target.closest('[data-repeats]')?.dataset.repeats ?? event.target.outerHTML), true);
-    const controls = () => $$('quorum-scope >>> button, summary, [data-server], [role=slider]').filter(control => control.checkVisibility());
-    let count = 0;
-    for (let place = 0; place < controls().length; place++) {
-        const control = controls()[place], box = control.getBoundingClientRect();
-        const [clientX, clientY] = [box.x + box.width / 2, box.y + box.height / 2];
-        if (control.matches('[data-present=enter], .start-again') || !control.contains(root.elementFromPoint(clientX, clientY))) continue;
-        count++;
+    const middle = control => { const box = control.getBoundingClientRect(); return [box.x + box.width / 2, box.y + box.height / 2]; };
+    const name = control => [control.className, control.ariaLabel ?? control.textContent].join().replace(/[0-9.]/g, '');
+    const done = new Set();
+    const isNext = control => !done.has(name(control)) && control.contains(root.elementFromPoint(...middle(control)));
+    // Present and the clients' view would hide the other controls, and so may any click, so those that repeat go first.
+    const next = () => [...$$('[data-repeats]'), ...$$('quorum-scope >>> button:not([data-present=enter], [data-view]), summary')].find(isNext);
+    for (let control; done.size < 70 && (control = next()); ) {
+        const [clientX, clientY] = middle(control);
+        done.add(name(control));
         for (const detail of [1, 2]) {
             root.elementFromPoint(clientX, clientY)?.dispatchEvent(new MouseEvent('click', { bubbles: true, composed: true, cancelable: true, clientX, clientY, detail }));
             await afterFrames(1);
@@ -24,7 +26,7 @@ const DOUBLE_CLICK_ALL: &str = "
         $('quorum-scope').pause();
         await afterFrames(1);
     }
-    return [count, [...heard].sort()];
+    return [done.size, [...heard].sort()];
 ";
 
 fn commands(page: &Page, word: &str) -> usize {
@@ -35,6 +37,8 @@ fn commands(page: &Page, word: &str) -> usize {
 #[test]
 fn only_the_controls_that_repeat_hear_a_second_click() {
     let (page, _) = Page::led();
+    page.run("cut S1 S2");
+    page.see(".undo-last[aria-disabled=false]");
     let outcome = page.execute(DOUBLE_CLICK_ALL, &[]);
     assert!(outcome[0].as_u64().unwrap() >= 25, "{outcome}");
     let heard = outcome[1].as_array().unwrap();
