@@ -91,6 +91,10 @@ function go(to) {
 
 function begin(at) {
   beats = cut();
+  // The lecturer's own earlier answer has left the figure at the outcome, which the audience must not see yet.
+  for (const { parentElement: question } of main.querySelectorAll("quorum-question > .recalled")) {
+    if (question.isAnswered) question.figure.act("again").then(() => question.figure.pause());
+  }
   document.body.classList.add("presenting");
   bar.hidden = false;
   go(at);

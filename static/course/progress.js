@@ -1,10 +1,10 @@
 // Remembers in this browser which questions, tasks and workshops of the course are done. A chapter shows the answers,
-// and the first page shows how many there are.
+// and the first page shows how many there are. A figure returns to where the answers and the followed links have left it.
 
 /**
  * @typedef {object} Answer What the reader saw. A task or a workshop has no fields.
  * @property {string} [chosen] The words of the reader's choice.
- * @property {string[]} [key] The words of the right choices.
+ * @property {string[]} [key] The words of the right choices. The list is empty until the figure has loaded and judged the answer.
  */
 
 /**
@@ -15,7 +15,8 @@
  * @property {number} [unnamed] How many answers such an entry had counted.
  */
 
-/** @typedef {HTMLElement & { question?: { kind: string, text: string } }} Exercise */
+/** @typedef {HTMLElement & { started: Promise<unknown>, act(line: string, options?: { steps: boolean }): Promise<string>, finishSteps(): void }} Figure */
+/** @typedef {HTMLElement & { question?: { kind: string, text: string, choices: { text: string }[] }, figure?: Figure, isAnswered?: boolean, recall(): string[] }} Exercise */
 
 // A classic script shares its top-level names with all other scripts of the page.
 (() => {
@@ -103,8 +104,89 @@
   function describe({ question }, { chosen, key = [] }) {
     if (!question) return "✓ You have finished this workshop.";
     if (chosen === undefined) return "✓ You have solved this task.";
+    if (key.length === 0) return `You answered “${chosen}”.`;
     if (key.includes(chosen)) return `✓ You answered “${chosen}”, and you were right.`;
     return `✗ You answered “${chosen}”. The right answer was “${key.join("” or “")}”.`;
+  }
+
+  /**
+   * @param {Exercise} exercise
+   * @param {Answer} answer
+   */
+  function showAnswer(exercise, answer) {
+    const note = exercise.querySelector(".recalled") ?? exercise.appendChild(Object.assign(document.createElement("p"), { className: "recalled", slot: "recalled" }));
+    // Words between backticks are code, as in the choices.
+    note.replaceChildren(...describe(exercise, answer).split(/`([^`]+)`/).map((textContent, place) => (place % 2 ? Object.assign(document.createElement("code"), { textContent }) : textContent)));
+  }
+
+  const figures = () => [.../** @type {NodeListOf<Figure>} */ (document.querySelectorAll("quorum-scope"))];
+
+  /** @param {Figure} figure */
+  const linksKey = (figure) => `${KEY}-links:${location.pathname}#${figure.id || figures().indexOf(figure)}`;
+
+  /**
+   * The lines of the links that the reader has followed in this tab, since the figure's question was answered.
+   * @param {Figure} figure
+   * @returns {string[]}
+   */
+  function followedLinks(figure) {
+    try {
+      return sessionStorage.getItem(linksKey(figure))?.split("\n") ?? [];
+    } catch {
+      return [];
+    }
+  }
+
+  /**
+   * @param {Figure} figure
+   * @param {string[]} lines
+   */
+  function storeLinks(figure, lines) {
+    try {
+      if (lines.length > 0) sessionStorage.setItem(linksKey(figure), lines.join("\n"));
+      else sessionStorage.removeItem(linksKey(figure));
+    } catch {
+      // The reader can follow the links again.
+    }
+  }
+
+  /**
+   * Repeats the figure's answered questions and then its links, because the text after them speaks of their outcome.
+   * @param {string} chapter
+   * @param {Figure} figure
+   * @param {Record<string, Answer>} done
+   */
+  async function restore(chapter, figure, done) {
+    await figure.started;
+    const own = [...exercises()].filter(([, exercise]) => exercise.figure === figure);
+    // The moments of the acts matter in a task, and a lecturer's audience must not see the outcome.
+    if (own.some(([, one]) => one.isAnswered || one.question?.kind === "task") || document.body.classList.contains("presenting")) return;
+    // Each question starts its figure again, so only one run can be shown. An answer without a key was the latest.
+    const answered = own.filter(([name]) => done[name]);
+    const [name, exercise] = answered.find(([name]) => done[name].key?.length === 0) ?? answered.at(-1) ?? [];
+    const key = exercise?.recall();
+    if (name && exercise && done[name].key?.length === 0) {
+      store(chapter, { [name]: { ...done[name], key } });
+      showAnswer(exercise, { ...done[name], key });
+    }
+    for (const line of followedLinks(figure)) {
+      await figure.act(line, { steps: true });
+      figure.finishSteps();
+    }
+  }
+
+  /**
+   * Forgets the links whose effect ends when the figure starts again.
+   * @param {Figure} figure
+   */
+  function watchRestarts(figure) {
+    /** @type {number | undefined} */
+    let shown;
+    figure.addEventListener("quorum-change", (event) => {
+      const { run } = /** @type {CustomEvent<{ run: number }>} */ (event).detail;
+      if (run > (shown ?? run)) storeLinks(figure, followedLinks(figure).filter((line) => line === "again" || line === "seed next"));
+      shown = run;
+    });
   }
 
   /**
@@ -113,34 +195,46 @@
    */
   function recall(chapter) {
     const { all, damaged } = known();
-    if (!Object.hasOwn(all, chapter)) return;
+    const done = all[chapter]?.done ?? {};
     // The chapter may have gained or lost an exercise since the last visit.
-    if (!damaged) store(chapter, {});
-    for (const [name, exercise] of exercises()) {
-      const answer = all[chapter].done?.[name];
-      if (!answer) continue;
-      const note = Object.assign(document.createElement("p"), { className: "recalled", slot: "recalled" });
-      // Words between backticks are code, as in the choices.
-      note.append(...describe(exercise, answer).split(/`([^`]+)`/).map((textContent, place) => (place % 2 ? Object.assign(document.createElement("code"), { textContent }) : textContent)));
-      exercise.append(note);
+    if (Object.hasOwn(all, chapter) && !damaged) store(chapter, {});
+    for (const [name, exercise] of exercises()) if (done[name]) showAnswer(exercise, done[name]);
+    for (const figure of figures()) {
+      // A line can fail if the author has changed the chapter, or if the reader's own act had made it possible.
+      restore(chapter, figure, done).catch(() => storeLinks(figure, [])).then(() => watchRestarts(figure));
     }
+  }
+
+  /**
+   * @param {string} chapter
+   * @param {Exercise} exercise
+   * @param {Answer} answer
+   */
+  function keep(chapter, exercise, { chosen, key }) {
+    const [name] = [...exercises()].find(([, one]) => one === exercise) ?? [];
+    if (!name) return;
+    // A question gives its own verdict, but a workshop's note would move the editor.
+    if (exercise.question) exercise.querySelector(".recalled")?.remove();
+    const problem = store(chapter, { [name]: { chosen, key } });
+    if (!problem) return;
+    notice.textContent = problem;
+    if (!notice.isConnected) exercise.after(notice);
   }
 
   /** @param {string} chapter */
   function followChapter(chapter) {
+    /** @type {<Target, Detail>(type: string, listener: (target: Target, detail: Detail) => void) => void} */
+    const on = (type, listener) => addEventListener(type, (/** @type {any} */ { target, detail }) => listener(target, detail));
     // The element's module makes the questions in the same turn in which it defines them.
     customElements.whenDefined("quorum-question").then(() => recall(chapter));
-    addEventListener("quorum-chosen", ({ target }) => /** @type {Exercise} */ (target).querySelector(".recalled")?.remove());
-    addEventListener("quorum-answered", (event) => {
-      const [name, exercise] = [...exercises()].find(([, one]) => one === event.target) ?? [];
-      if (!name || !exercise) return;
-      // A question gives its own verdict, but a workshop's note would move the editor.
-      if (exercise.question) exercise.querySelector(".recalled")?.remove();
-      const { chosen, key } = /** @type {CustomEvent<Answer>} */ (event).detail;
-      const problem = store(chapter, { [name]: { chosen, key } });
-      if (!problem) return;
-      notice.textContent = problem;
-      if (!notice.isConnected) exercise.after(notice);
+    on("quorum-chosen", (/** @type {Exercise} */ exercise, /** @type {{ place: number }} */ { place }) => {
+      keep(chapter, exercise, { chosen: exercise.question?.choices[place].text, key: [] });
+      if (exercise.figure) storeLinks(exercise.figure, []);
+    });
+    on("quorum-answered", (/** @type {Exercise} */ exercise, /** @type {Answer} */ answer) => keep(chapter, exercise, answer));
+    on("quorum-followed", (/** @type {Figure} */ figure, /** @type {{ line: string }} */ { line }) => {
+      // A search takes seconds, and its result is no state of the chapter's run.
+      if (line !== "find disaster") storeLinks(figure, [...followedLinks(figure), line]);
     });
   }
 

@@ -5,6 +5,8 @@ const calm = matchMedia("(prefers-reduced-motion: reduce)");
 
 // The width of a still picture, in pixels.
 const WIDTH = 310;
+// A figure takes a number beyond its steps for the last step.
+const LAST_STEP = 1e6;
 
 /**
  * @param {string} name
@@ -24,6 +26,8 @@ export class Director {
   #progress;
   /** @type {Promise<void> | undefined} */
   #skipping;
+  /** @type {((isSeen: boolean) => void) | undefined} */
+  #end;
   #isPrinting = false;
   #figure;
   #goTo;
@@ -45,6 +49,7 @@ export class Director {
     this.stop();
     const { signal } = (this.#watching = new AbortController());
     const ended = new Promise((end) => {
+      this.#end = end;
       signal.addEventListener("abort", () => end(false));
       const look = (/** @type {Event} */ event) => {
         // On paper the figure shows its start, and the steps stand below it.
@@ -70,6 +75,12 @@ export class Director {
     return walk.finally(() => {
       if (this.#skipping === walk) this.#skipping = undefined;
     });
+  }
+
+  // Jumps to the last step without waiting for a picture, because a hidden tab draws none.
+  finish() {
+    this.#goTo(LAST_STEP);
+    this.#end?.(true);
   }
 
   async #walk() {

@@ -277,6 +277,11 @@ export class QuorumScope extends HTMLElement {
     return this.#director.skip();
   }
 
+  // The same at once, and without the still pictures of the steps on the way.
+  finishSteps() {
+    this.#director.finish();
+  }
+
   // Lights up what a line is about; an empty line puts the light out.
   light(line) {
     this.#handle?.light(String(line));

@@ -85,9 +85,13 @@ async function follow(link) {
   // An open menu would hide what the link does.
   figure.shadowRoot?.querySelector(".veil")?.dispatchEvent(new MouseEvent("click", { bubbles: true, composed: true }));
   try {
+    const questions = [...document.querySelectorAll("quorum-question")].filter((one) => one.figure === figure);
+    // The text after a question speaks of the end of its run.
+    if (questions.some((one) => one.isExplaining)) figure.finishSteps();
     // In a task, the moment of the next act is the reader's to choose, so time runs evenly.
-    const hasTask = [...document.querySelectorAll("quorum-question")].some((one) => one.figure === figure && one.question.kind === "task" && !one.isAnswered);
+    const hasTask = questions.some((one) => one.question.kind === "task" && !one.isAnswered);
     await figure.act(link.dataset.quorum, { steps: !hasTask });
+    figure.dispatchEvent(new CustomEvent("quorum-followed", { bubbles: true, detail: { line: link.dataset.quorum } }));
     // What is refused is told beside the link, which stays in sight.
     bringIntoView(figure);
   } catch (error) {

@@ -6,7 +6,8 @@ import { withLiterals } from "./literals.js";
 import { echo, reveal } from "./reveal.js";
 import { HEADER, LOAD } from "./settings.js";
 import { styles } from "./sheet.js";
-import { coach } from "./task.js";
+import { watchLeaving } from "./sight.js";
+import { coach, finishUnseen } from "./task.js";
 import { quoted } from "./typography.js";
 
 // A condition, and the reason behind it.
@@ -130,6 +131,8 @@ export class QuorumQuestion extends HTMLElement {
   isReseeded = false;
   // Whether the page is replaying a stored solution, whose verdict must not scroll away from what the reader looks at.
   isReplaying = false;
+  // Whether the figure is playing the steps that lead to the verdict.
+  isExplaining = false;
   // Whether one block has made both the question and its figure.
   ownsFigure = false;
   #authorsHeader;
@@ -204,9 +207,13 @@ export class QuorumQuestion extends HTMLElement {
     return [condition, span / 1000];
   }
 
-  begin() {
+  #renewAttempt() {
     this.#attempt?.abort();
     this.#attempt = new AbortController();
+  }
+
+  begin() {
+    this.#renewAttempt();
     this.isAnswered = false;
     const { kind, text: said, choices } = this.question;
     const heading = made("p", "asked");
@@ -253,8 +260,22 @@ export class QuorumQuestion extends HTMLElement {
     for (const { item } of choices) item.querySelector("button").disabled = true;
     choices[place]?.item.classList.add("chosen");
     this.isAnswered = true;
+    this.#renewAttempt();
     const event = new CustomEvent("quorum-chosen", { bubbles: true, cancelable: true, detail: { place } });
     if (this.dispatchEvent(event)) this.#show(place);
+  }
+
+  /**
+   * Runs the question's lines at once, for the answer of an earlier visit. The reader can still choose again.
+   * @returns {string[]} The words of the right choices.
+   */
+  recall() {
+    this.#withhold(false);
+    for (const line of this.lines) if (!isWrittenStep(line)) this.figure.run(line);
+    this.figure.pause();
+    this.isAnswered = true;
+    this.#reopen();
+    return this.#key(this.#outcome());
   }
 
   #button(className, text, onClick) {
@@ -274,6 +295,7 @@ export class QuorumQuestion extends HTMLElement {
     const result = this.#said("Watch the figure.");
     const again = this.#button("retry", "Ask me again", () => this.#restart());
     const skip = this.#button("skip", "Skip to the result", () => figure.skip());
+    const explaining = new AbortController();
     const hadFocus = this.shadowRoot.activeElement !== null || document.activeElement === document.body;
     try {
       const header = await this.#authorsHeader;
@@ -296,12 +318,22 @@ export class QuorumQuestion extends HTMLElement {
       const lines = isChanged || this.isReseeded ? this.lines.filter((line) => !isWrittenStep(line)) : this.lines;
       let outcome;
       const isImmediate = hasMarks && lines.length === 0;
-      if (isImmediate) figure.pause();
-      const isSeen = isImmediate || await figure.direct(lines, () => {
+      // The page hears the verdict before the steps play, because the reader may leave during them.
+      const decide = () => {
         // With other settings, the reason for a wrong choice may argue that it is right.
         outcome = this.#outcome().map(({ right, because }) => ({ right, because: right || !isChanged ? because : "" }));
+        this.#tellAnswered({ chosen: question.choices[place]?.text, key: this.#key(outcome), right: Boolean(outcome[place]?.right) });
         return question.choices.find((_, at) => outcome[at].right);
-      });
+      };
+      let isSeen = true;
+      if (isImmediate) {
+        figure.pause();
+        decide();
+      } else {
+        this.isExplaining = true;
+        watchLeaving(figure, explaining.signal, () => figure.finishSteps());
+        isSeen = await figure.direct(lines, decide);
+      }
       // The figure has started again, and the question with it.
       if (!result.isConnected) return;
       this.judge(place, outcome);
@@ -312,6 +344,8 @@ export class QuorumQuestion extends HTMLElement {
     } catch (error) {
       this.#said(`The run could not continue: ${error.message}`);
     } finally {
+      explaining.abort();
+      this.isExplaining = false;
       const isFocused = this.shadowRoot.activeElement === skip;
       skip.remove();
       if (isFocused) again.focus({ preventScroll: true });
@@ -321,6 +355,16 @@ export class QuorumQuestion extends HTMLElement {
   // For each choice, whether it is right now, and its reason.
   #outcome() {
     return this.question.choices.map((choice) => ({ right: this.figure.holds(choice.condition), because: isMarked(choice) ? choice.because : this.#filled(choice.because) }));
+  }
+
+  /** @param {{ right: boolean }[]} outcome */
+  #key(outcome) {
+    return this.question.choices.filter((_, at) => outcome[at].right).map(({ text }) => text);
+  }
+
+  /** @param {{ right: boolean, chosen?: string, key?: string[] }} detail */
+  #tellAnswered(detail) {
+    this.dispatchEvent(new CustomEvent("quorum-answered", { bubbles: true, composed: true, detail }));
   }
 
   // Shows a verdict together with the figure, unless the reader has gone elsewhere.
@@ -358,9 +402,6 @@ export class QuorumQuestion extends HTMLElement {
       if (isChosen) isRight = right;
     }
     this.#said(isRight ? "You were right." : this.question.choices.every(isMarked) ? "That is not right." : "It came out differently.");
-    const { choices } = this.question;
-    const key = choices.filter((_, at) => outcome[at].right).map(({ text }) => text);
-    this.dispatchEvent(new CustomEvent("quorum-answered", { bubbles: true, composed: true, detail: { right: isRight, chosen: choices[place]?.text, key } }));
     return isRight;
   }
 
@@ -406,12 +447,16 @@ export class QuorumQuestion extends HTMLElement {
     this.#attempt.signal.addEventListener("abort", () => solved.abort());
     const { condition: goal } = this.figure.watchGoal(until);
     coach(this.figure, hints, { goal, signal: solved.signal, onHint: (text) => this.#hint(text), onLost: (reason) => this.#lose(reason) });
-    await whenever(this.figure, () => {
+    const setup = this.figure.script;
+    const isOver = () => {
       if (!result.isConnected) return true;
       const { isReached, held, span } = this.figure.watchGoal(until);
       if (span > 0) this.#said(held > 0 ? `${(held / 1e6).toFixed(1)} of ${span / 1e6} seconds` : "");
       return isReached;
-    });
+    };
+    // A tab that is closing does not wait for the figure's next event.
+    const unseen = new Promise((done) => watchLeaving(this.figure, solved.signal, () => finishUnseen(this.figure, until, setup) && isOver() && done()));
+    await Promise.race([whenever(this.figure, isOver), unseen]);
     // The figure has started again, and the task with it.
     if (!result.isConnected) return;
     solved.abort();
@@ -422,6 +467,6 @@ export class QuorumQuestion extends HTMLElement {
     if (!this.isReplaying) this.#announce(result.textContent);
     this.isReplaying = false;
     this.isAnswered = true;
-    this.dispatchEvent(new CustomEvent("quorum-answered", { bubbles: true, composed: true, detail: { right: true } }));
+    this.#tellAnswered({ right: true });
   }
 }

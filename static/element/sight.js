@@ -2,6 +2,8 @@
 
 // How often an element that was hidden by a style is looked at again, in milliseconds.
 const AGAIN = 250;
+// How long the page may take to scroll to an element, in milliseconds.
+const SCROLL_TIME = 1000;
 
 // Calls `tell(seen, share)` when an element comes into sight or goes out of it; `share` is how much
 // of it is on the screen, from 0 to 1. Returns how to stop.
@@ -46,4 +48,20 @@ export function watchSight(element, tell) {
     share = 0;
     tell = () => {};
   };
+}
+
+/**
+ * Calls `onLeave` whenever the reader has left an element: at once for a hidden tab, which may be closing.
+ * @param {HTMLElement} element
+ * @param {AbortSignal} signal
+ * @param {() => void} onLeave
+ */
+export function watchLeaving(element, signal, onLeave) {
+  let timer;
+  const stop = watchSight(element, (seen) => {
+    clearTimeout(timer);
+    if (document.hidden) onLeave();
+    else if (!seen) timer = setTimeout(onLeave, SCROLL_TIME);
+  });
+  signal.addEventListener("abort", () => (stop(), clearTimeout(timer)));
 }

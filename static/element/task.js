@@ -4,10 +4,33 @@
 const MISS = { simulated: 1000, real: 6000 };
 // A timer with a longer delay fires at once.
 const MAX_TIMEOUT = 2 ** 31 - 1;
+// How far a figure that nobody sees may run to its goal, in simulated milliseconds. The same as `Goal::TIMEOUT`.
+const UNSEEN_LIMIT = 10_000;
+// A run stops at each violation.
+const MAX_STOPS = 32;
 const FALLBACK = "That has not reached the goal yet. Try something else, or start again.";
 
 /** @typedef {{ text: string, after?: number, condition?: string, isLost?: boolean }} Hint */
 /** @typedef {HTMLElement & { time: number, playing: boolean, holds(condition: string): boolean, whyUnreachable(condition: string): string | undefined }} Figure */
+
+/** @typedef {{ script: string, run(line: string): string, awaitingLine(until: string): string, watchGoal(until: string): { isReached: boolean }, markTask(until: string, setup: string, recording: string): string }} Judge */
+
+/**
+ * A figure stands still once its reader has left. If waiting alone reaches the goal, this runs the figure there.
+ * Otherwise the figure stays, because the moment of the next act may matter.
+ * @param {Figure & Judge} figure
+ * @param {string} until
+ * @param {string} setup The figure's script at the start of the task.
+ * @returns {boolean} Whether the figure has moved.
+ */
+export function finishUnseen(figure, until, setup) {
+  if (figure.dataset.ready === undefined || !figure.playing) return false;
+  const end = Math.ceil(figure.time + UNSEEN_LIMIT);
+  const [waited, untouched] = [figure.script, setup].map((script) => script.replace(/^end .*/m, `end ${end}ms`));
+  if (waited === untouched || figure.markTask(until, setup, waited) !== "right") return false;
+  for (let stops = 0; stops < MAX_STOPS && !figure.watchGoal(until).isReached; stops++) figure.run(figure.awaitingLine(until));
+  return true;
+}
 
 /**
  * Gives each hint once: when its condition holds, when its delay is over, or after a miss.

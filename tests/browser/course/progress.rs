@@ -133,3 +133,107 @@ fn an_answer_to_a_question_that_the_chapter_no_longer_has_is_kept_but_not_counte
         done
     );
 }
+
+const QUEUE_CHOICE: &str =
+    "$$('quorum-question')[1].question.choices[1].item.querySelector('button').click()";
+const KILL_B: &str = "$('a[data-quorum=\"client B kill\"]').click()";
+const RIGHT: &str = "✓ You answered “Only client B”, and you were right.";
+
+/// Hides the tab, as far as the page can tell.
+const HIDE: &str = "
+    for (const [name, value] of [['hidden', true], ['visibilityState', 'hidden']]) Object.defineProperty(document, name, { value });
+    document.dispatchEvent(new Event('visibilitychange'));";
+
+fn wait_for_holder(browser: &Browser, client: char) {
+    browser.wait_until(&format!(
+        "$('#queue').holds('client {client} holds /printer')"
+    ));
+}
+
+#[test]
+fn an_answer_is_judged_although_the_reader_scrolls_on_hides_the_tab_or_follows_a_link() {
+    let site = Site::dist();
+    let browser = Browser::start(&site);
+    for leave in ["scrollTo({ top: 0, behavior: 'instant' })", HIDE, KILL_B] {
+        open(&browser, "locks");
+        browser.execute(QUEUE_CHOICE, &[]);
+        browser.see("#queue >>> .cues button");
+        browser.execute(leave, &[]);
+        browser.wait_until("$('quorum-question >>> .right') !== null");
+        assert_eq!(
+            browser.text("quorum-question >>> .result:not(:empty)"),
+            "You were right."
+        );
+    }
+    wait_for_holder(&browser, 'C');
+}
+
+#[test]
+fn an_answer_is_stored_at_the_click_even_if_its_figure_has_not_loaded() {
+    let site = Site::dist();
+    let browser = Browser::start(&site);
+    site.refuse(Some(".wasm"));
+    browser.open("locks.html");
+    browser.see("quorum-question");
+    browser.execute(QUEUE_CHOICE, &[]);
+    assert_eq!(mark(&browser, "locks").unwrap(), "1/3");
+    assert!(browser.errors().concat().contains("QuorumScope"));
+    site.refuse(None);
+    open(&browser, "locks");
+    assert_eq!(browser.text(".recalled"), RIGHT);
+}
+
+#[test]
+fn a_reload_leaves_a_figure_where_its_answer_and_its_links_have_left_it() {
+    let site = Site::dist();
+    let browser = Browser::start(&site);
+    open(&browser, "locks");
+    browser.execute(QUEUE_CHOICE, &[]);
+    open(&browser, "locks");
+    assert_eq!(browser.text(".recalled"), RIGHT);
+    wait_for_holder(&browser, 'B');
+    assert_eq!(browser.eval("$('#queue').questions"), "");
+
+    browser.execute(KILL_B, &[]);
+    browser.see("#queue >>> .cues button");
+    open(&browser, "locks");
+    wait_for_holder(&browser, 'C');
+
+    // A new start ends the link's effect, but the answer stays.
+    browser.eval("$('#queue >>> .again').click()");
+    browser.wait_until("$('#queue').questions !== ''");
+    open(&browser, "locks");
+    wait_for_holder(&browser, 'B');
+
+    browser.click("body > header button");
+    wait_for_holder(&browser, 'A');
+}
+
+#[test]
+fn a_task_is_solved_although_the_reader_leaves_before_its_figure_reaches_the_goal() {
+    const ACT: &str = "
+        const figure = $('#challenge');
+        figure.speed = 0.001;
+        figure.scrollIntoView({ behavior: 'instant' });
+        await afterFrames(5);
+        await figure.act(arguments[0]);";
+    let site = Site::dist();
+    let browser = Browser::start(&site);
+    open(&browser, "locks");
+    // After an act that does not suffice, the figure waits for the next one.
+    browser.execute(ACT, &[json!("client B kill")]);
+    let time = format!(
+        "const before = $('#challenge').time; {HIDE} await afterFrames(5); return $('#challenge').time - before"
+    );
+    assert!(browser.execute(&time, &[]).as_f64().unwrap() < 50.0);
+    assert_eq!(mark(&browser, "locks"), None);
+
+    open(&browser, "locks");
+    browser.execute(ACT, &[json!("client C kill")]);
+    assert_eq!(mark(&browser, "locks").unwrap(), "1/3");
+
+    open(&browser, "locks");
+    browser.execute(ACT, &[json!("client C kill")]);
+    browser.execute("scrollTo({ top: 0, behavior: 'instant' })", &[]);
+    browser.wait_until("$('quorum-question >>> .done') !== null");
+}
