@@ -266,3 +266,24 @@ fn the_second_examination_counts_a_shuffled_choice_as_it_is_written() {
     let row = hand_in(&browser, folder.path(), "5 of 16", &[]);
     assert_eq!(row.split(',').nth(2), Some("5"));
 }
+
+#[test]
+fn links_of_both_versions_of_the_second_examination_keep_their_score_and_their_questions() {
+    let site = Site::dist();
+    let browser = Browser::start(&site);
+    // The page of 0.1.9 wrote the first version, and a lecturer's own build of the same questions the second.
+    for version in ["b5f6448f", "3139ba13"] {
+        let keys = [1, 1, 0, 1, 1, 2, 0, 1, 1, 2, 1, 1, 1, 2, 1, 1].map(|choice| [choice]);
+        let sheet = json!({
+            "edition": version, "number": 5, "name": "Placeholder", "assignment": "second-examination", "behaviour": 18,
+            "answers": [0, 0, 0, 2, 1, 0, 2, 2, 1, 0, 2, 2, 0, 2, 1, 0], "seeds": vec![(); 16], "keys": keys,
+        });
+        let code = quorumscope_core::script::link::encode(&sheet.to_string());
+        browser.leave();
+        browser.open(&format!("second-examination.html#hand-in={code}"));
+        browser.see(".foot h2");
+        assert_eq!(browser.text(".foot h2"), "5 of 16 are right", "{version}");
+        let asked = browser.eval("$$('quorum-question').map(one => one.question.text).join()");
+        assert!(asked.as_str().unwrap().contains("S1 answer within 100 ms"));
+    }
+}

@@ -97,6 +97,10 @@ fn a_mistake_counts_the_same_in_the_page_behind_its_link_and_in_the_tool() {
         browser.text(".foot li b"),
         format!("Question {}", mistake + 1)
     );
+    browser.fill(".hand-in input", "   ");
+    browser.click(".hand-in button");
+    let refusal = "[$('.hand-in input').matches(':user-invalid'), $('.hand-in [readonly]').value]";
+    assert_eq!(browser.eval(refusal), json!([true, ""]));
     browser.fill(".hand-in input", "Ada, from Zürich");
     browser.click(".hand-in button");
     browser.wait_until("$('.hand-in [role=status]').textContent !== ''");
