@@ -28,7 +28,7 @@ pub struct Trace {
     pub messages: Vec<Message>,
     /// How many lines were read, with the program's own output.
     pub lines: usize,
-    /// Whether the file ends in the middle of an event.
+    /// Whether the file ends in the middle of an event or of a gzip stream.
     pub is_cut_off: bool,
     /// The damaged line at which reading stopped. The events before it are whole.
     pub damage: Option<ReadError>,
@@ -38,6 +38,8 @@ pub struct Trace {
     pub lines_left_out: usize,
     /// How many lines were skipped as the program's own output, and the place of the first.
     pub(crate) output_lines: Option<(usize, String)>,
+    /// Whether some of those lines also have an event, which was judged.
+    pub(crate) has_mixed_lines: bool,
     /// The names of the merged files, and for each merged line its file and its line there.
     pub(crate) files: Vec<String>,
     pub(crate) origins: Vec<(usize, Line)>,

@@ -48,8 +48,8 @@ pub(super) enum NoEvent {
 const EVENTS: [&str; 7] = ["send", "recv", "start", "crash", "apply", "link", "state"];
 
 impl Fields {
-    /// Finds the event in a line. Text around it is ignored: a logger's prefix, or output that lacked its newline.
-    pub(super) fn parse(line: &str) -> Result<Fields, NoEvent> {
+    /// Finds the event in a line, with the text before and after it: a logger's prefix, or output that lacked its newline.
+    pub(super) fn parse(line: &str) -> Result<(Fields, [&str; 2]), NoEvent> {
         /// How many objects of a line are tried, which keeps the search linear.
         const MAX_OBJECTS: usize = 8;
         let line = line.trim_end();
@@ -77,7 +77,7 @@ impl Fields {
                     return if resembles_event(&line[rest..]) {
                         Err(NoEvent::Damaged)
                     } else {
-                        Ok(fields)
+                        Ok((fields, [&line[..start], &line[rest..]]))
                     };
                 }
             }

@@ -3,7 +3,9 @@
 use super::{MAX_BYTES, MAX_LINE_BYTES, MAX_LINES, Problem, ReadError};
 use encoding_rs_io::DecodeReaderBytesBuilder;
 use flate2::read::MultiGzDecoder;
+use std::cell::Cell;
 use std::io::{self, BufRead, BufReader, Cursor, Read, Take};
+use std::rc::Rc;
 
 type Input<'a> = Box<dyn Read + 'a>;
 
@@ -13,13 +15,19 @@ pub(super) struct Lines<'a> {
     /// The line that was read last, with its delimiter.
     pub(super) text: Vec<u8>,
     pub(super) number: usize,
+    /// Whether the file has ended within a gzip stream, which may have held further events.
+    pub(super) is_truncated: Rc<Cell<bool>>,
 }
 
 impl<'a> Lines<'a> {
     pub(super) fn new(input: Input<'a>) -> Result<Self, ReadError> {
         let (head, mut input) = peek(input)?;
+        let is_truncated = Rc::default();
         if head.starts_with(&[0x1f, 0x8b]) {
-            input = Box::new(Inflater(MultiGzDecoder::new(input)));
+            input = Box::new(Inflater {
+                decoder: MultiGzDecoder::new(input),
+                is_truncated: Rc::clone(&is_truncated),
+            });
         }
         // Windows PowerShell writes redirected output as UTF-16, with a byte order mark.
         let text = DecodeReaderBytesBuilder::new().build(input);
@@ -30,7 +38,13 @@ impl<'a> Lines<'a> {
             delimiter: if has_only_returns { b'\r' } else { b'\n' },
             text: Vec::new(),
             number: 0,
+            is_truncated,
         })
+    }
+
+    /// Whether the line that was read last has its delimiter. Only a file's last line can lack it.
+    pub(super) fn is_ended(&self) -> bool {
+        self.text.last() == Some(&self.delimiter)
     }
 
     /// Reads the next line; false at the end of the file.
@@ -61,12 +75,18 @@ fn peek(mut input: Input<'_>) -> io::Result<(Vec<u8>, Input<'_>)> {
 }
 
 /// Inflates as far as the data goes, because a killed test leaves its gzip stream without an end.
-struct Inflater<'a>(MultiGzDecoder<Input<'a>>);
+struct Inflater<'a> {
+    decoder: MultiGzDecoder<Input<'a>>,
+    is_truncated: Rc<Cell<bool>>,
+}
 
 impl Read for Inflater<'_> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        match self.0.read(buffer) {
-            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => Ok(0),
+        match self.decoder.read(buffer) {
+            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
+                self.is_truncated.set(true);
+                Ok(0)
+            }
             result => result,
         }
     }

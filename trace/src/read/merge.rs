@@ -173,7 +173,8 @@ impl<'a> Merger<'a> {
                 .next()
                 .map_or(Problem::NoHeader.at(None), Source::no_header));
         }
-        trace.is_cut_off = sources.clone().any(|source| source.cut_off.is_some());
+        trace.is_cut_off = sources.clone().any(Source::is_cut_off);
+        trace.has_mixed_lines = sources.clone().any(|source| source.mixed_line.is_some());
         trace.lines_left_out = sources.clone().map(Source::lines_left_out).sum();
         for (source, name) in sources.clone().zip(&trace.files) {
             if let Some((count, first)) = source.output_lines {
@@ -194,7 +195,7 @@ impl<'a> Merger<'a> {
                     count += 1;
                 }
             }
-            trace.lines += lines.number;
+            trace.lines += part.source.line_count();
         }
         trace.lines_left_out += count;
         if count > 0 {

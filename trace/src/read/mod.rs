@@ -98,8 +98,9 @@ impl<'a> Reader<'a> {
             return Err(self.source.no_header());
         }
         Ok(Trace {
-            lines: self.lines(),
-            is_cut_off: self.source.cut_off.is_some(),
+            lines: self.source.line_count(),
+            is_cut_off: self.source.is_cut_off(),
+            has_mixed_lines: self.source.mixed_line.is_some(),
             lines_left_out: self.source.lines_left_out(),
             output_lines: (self.source.output_lines)
                 .map(|(count, first)| (count, first.to_string())),

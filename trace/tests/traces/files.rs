@@ -2,7 +2,7 @@
 
 use crate::run::{Run, judge};
 use flate2::{Compression, write::GzEncoder};
-use quorumscope_trace::{EventKind, MAX_LINES, Reader, read};
+use quorumscope_trace::{EventKind, MAX_LINES, Merger, Reader, read};
 use serde_json::json;
 use std::io::{self, Read, Write};
 
@@ -261,11 +261,6 @@ fn the_verdict_counts_the_lines_that_are_left_out() {
             .unwrap()
             .contains("the first is line 11")
     );
-    // Read as UTF-16, appended UTF-8 has neither a NUL nor a line end.
-    let marked = format!("\u{feff}{text}");
-    let utf16 = marked.encode_utf16().flat_map(u16::to_le_bytes);
-    let mixed: Vec<_> = utf16.chain(text.bytes()).collect();
-    assert_eq!(read(&mixed[..]).unwrap().lines_left_out, 1);
 }
 
 /// Repeats its bytes for ever.
@@ -333,4 +328,65 @@ fn a_tracer_that_misnames_an_optional_field_accuses_no_server() {
     }
     let early = with_keys(1, ["prev", "entries"]).replace("\"commit\":0", "\"commit\":1");
     assert_eq!(judge(early).unwrap().findings[0].line, 6);
+}
+
+#[test]
+fn text_that_may_hide_events_beside_an_event_is_counted() {
+    let text = committed().text();
+    let (start, last) = text.trim_end().rsplit_once('\n').unwrap();
+    let escaped = json!({ "log": last }).to_string();
+    let garbled = "≻≴㔺∬≥∺敲癣Ⱒ椢≤㐺";
+    for line in [
+        format!("{last}{escaped}"),
+        format!("{last} {}", last.replace('"', "&quot;")),
+        format!("{last}eyJ0Ijo1LCJlIjoicmVjdiJ9"),
+        format!("{last}{garbled}"),
+        format!("{escaped}{last}"),
+        format!("{garbled}{last}"),
+    ] {
+        let file = format!("{start}\n{line}\n");
+        let merged = Merger::new([(String::new(), file.as_bytes())]).unwrap();
+        for trace in [read(file.as_bytes()), merged.finish()].map(Result::unwrap) {
+            assert_eq!(
+                trace.clean_verdict(),
+                "the events that were read break no rule, but 1 of 10 lines is left out in whole or in part",
+                "{line}"
+            );
+            assert!(trace.omissions().next().unwrap().starts_with("Line 10"));
+        }
+    }
+    let prefixed = text.replace('\n', "\n12:00:01 [INFO] 5µs ") + "\n";
+    let trace = read(prefixed.rsplit_once("12:00").unwrap().0.as_bytes()).unwrap();
+    assert_eq!(trace.clean_verdict(), "no rule is broken");
+}
+
+#[test]
+fn a_gzip_member_that_is_cut_off_at_any_byte_is_counted() {
+    let text = committed().text();
+    let (start, last) = text.split_at(text.trim_end().rfind('\n').unwrap() + 1);
+    let (start, last) = (gzip(start.as_bytes()), gzip(last.as_bytes()));
+    for end in 1..=last.len() {
+        let file = [&start, &last[..end]].concat();
+        let merged = Merger::new([(String::new(), &file[..])]).unwrap();
+        for trace in [read(&file[..]), merged.finish()].map(Result::unwrap) {
+            assert_eq!(trace.is_cut_off, end < last.len(), "{end}");
+            assert_eq!(trace.lines_left_out > 0, trace.is_cut_off, "{end}");
+        }
+    }
+}
+
+#[test]
+fn utf8_that_is_appended_to_utf16_is_refused() {
+    let text = committed().text();
+    let (start, last) = text.split_at(text.trim_end().rfind('\n').unwrap() + 1);
+    for order in [u16::to_le_bytes, u16::to_be_bytes] {
+        for (start, line) in [(start, 10), (start.trim_end(), 9)] {
+            let marked = format!("\u{feff}{start}");
+            let utf16 = marked.encode_utf16().flat_map(order);
+            let error = judge(utf16.chain(last.bytes()).collect::<Vec<_>>()).unwrap_err();
+            assert_eq!(error.line, Some(line));
+            assert!(error.to_string().contains("one encoding"), "{error}");
+        }
+    }
+    assert!(judge(format!("{text}领导者已经当选并且开始发送心跳\nPASS ✓")).is_ok());
 }
