@@ -7,6 +7,8 @@ const QUOTED = String.raw`"(?:[^"\\]|\\.)*"|“(?:[^“”\\]|\\.|“[^“”]*�
 const DATA = new RegExp(String.raw`(${QUOTED}|(?<=\s)/\S*|^(?:caption|ask|task)[\s:=][^${QUOTES}]*$)`);
 // The words that may follow a text show which quote ends it.
 const LEADING_TEXT = new RegExp(String.raw`^(?:${QUOTED})(?=\s*(?:$|#|if\s|after\s|(?:right|wrong)(?:\s|$)))|^(?:${QUOTED})`);
+// A character by its number, as in a script, or any character after a backslash.
+const ESCAPE = /\\(?:u\{((?:10|[\da-fA-F])?[\da-fA-F]{1,4})\}|(.))/g;
 
 /**
  * Removes invisible characters, and makes special spaces and hyphens plain.
@@ -25,5 +27,5 @@ export function normalize(line) {
  */
 export function quoted(value) {
   const [text] = LEADING_TEXT.exec(value) ?? [];
-  return text ? [text.slice(1, -1).replace(/\\(.)/g, "$1"), value.slice(text.length).trimStart()] : [value, ""];
+  return text ? [text.slice(1, -1).replace(ESCAPE, (_, code, letter) => letter ?? String.fromCodePoint(parseInt(code, 16))), value.slice(text.length).trimStart()] : [value, ""];
 }

@@ -16,8 +16,7 @@
     const src = new URL(file + new URL(own.src).search, own.src).href;
     // Each pasted figure brings its own copy of this script.
     if ([...document.scripts].some((script) => script.src === src && "quorumLoader" in script.dataset)) return;
-    // Without `charset`, a plain script is read in the encoding of the page.
-    const script = Object.assign(document.createElement("script"), { src, type, nonce: own.nonce, charset: "utf-8" });
+    const script = Object.assign(document.createElement("script"), { src, type, nonce: own.nonce });
     script.dataset.quorumLoader = "";
     script.onload = script.onerror = () => customElements.get("quorum-scope") || otherwise(src);
     document.head.append(script);

@@ -159,3 +159,51 @@ fn a_block_is_read_as_it_is_shown_and_its_figure_goes_with_it() {
     browser.execute("$('.language-quorumscope').remove()", &[]);
     browser.wait_until("$$('quorum-scope').length === 5");
 }
+
+#[test]
+fn a_shared_question_reads_the_same_on_a_page_in_another_charset() {
+    const QUESTION: &str = "Wählt ⟨1, 1⟩?";
+    let page = Page::blank();
+    page.open("laboratory.html");
+    page.ready();
+    let script = format!(
+        "servers 3\nask \"{QUESTION}\" choice \"Ja\" right choice \"Nein\" wrong\nwait 1ms"
+    );
+    page.execute("$('quorum-scope').load(arguments[0])", &[json!(script)]);
+    page.push("Share");
+    page.see("[data-way=Figure] textarea");
+    let [figure, markdown] = ["Figure", "Markdown"].map(|way| {
+        let text = page.eval(&format!("$('[data-way={way}] textarea').value"));
+        text.as_str().unwrap().to_owned()
+    });
+    let block = markdown.trim_matches(['`', '\n']);
+    // The element's own patterns for curly quotes are not ASCII either.
+    let body = format!(
+        "{HEAD}{figure}<pre class=quorumscope>{block}</pre><pre class=quorumscope>caption &ldquo;Two&rdquo;\n\nservers 2</pre>"
+    );
+    let (_, folder) = figure.split_once("from ").unwrap();
+    let (folder, _) = folder.split_once('<').unwrap();
+    for (charset, file) in [("windows-1252", "single"), ("utf-16le", "loader")] {
+        let body = body.replace(folder, "/").replace("loader", file);
+        let site = Site::dist_below("", &[("/page.html", &body)]);
+        let body = body.clone();
+        site.rewrite(move |path, answer| {
+            let kind = match path.rsplit('.').next() {
+                Some("js") => "text/javascript".to_owned(),
+                Some("html") => format!("text/html; charset={charset}"),
+                _ => return,
+            };
+            if path == "/page.html" && charset == "utf-16le" {
+                *answer.body_mut() = body.encode_utf16().flat_map(u16::to_le_bytes).collect();
+            }
+            let kind = kind.parse().unwrap();
+            answer.headers_mut().insert("content-type", kind);
+        });
+        page.open(&format!("{}/page.html", site.address()));
+        page.wait_until("$$('quorum-scope[ready]').length === 3");
+        assert_eq!(page.eval("document.characterSet.toLowerCase()"), charset);
+        assert!(page.text("quorum-scope >>> .lesson").contains(QUESTION));
+        assert!(page.text("quorum-question >>> .asked").contains(QUESTION));
+        assert_eq!(page.eval("$$('quorum-scope')[2].caption"), "Two");
+    }
+}

@@ -84,6 +84,7 @@ pub(crate) fn write_self_contained(folder: &Path, npm: &Path) -> Result<()> {
     fs::write(sources.join("inside.js"), inside(folder)?)?;
     let main = sources.join("main.js");
     bundle(&main, &folder.join(SINGLE), &["--minify", NOTICE])?;
+    mark_as_utf8(&folder.join(SINGLE))?;
     bundle(
         &sources.join("inside.js"),
         &npm.join("inside.js"),
@@ -150,6 +151,12 @@ fn scenarios() -> Result<BTreeMap<String, String>> {
         }
     }
     Ok(scripts)
+}
+
+/// Puts a byte order mark before a plain script. Without that mark, a browser reads the script in the charset of the host page.
+pub(crate) fn mark_as_utf8(script: &Path) -> Result<()> {
+    let code = fs::read_to_string(script)?;
+    Ok(fs::write(script, format!("\u{feff}{code}"))?)
 }
 
 fn bundle(entry: &Path, output: &Path, options: &[&str]) -> Result<()> {

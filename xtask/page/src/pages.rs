@@ -104,6 +104,7 @@ fn copy_all(folder: &Path) -> Result<()> {
     for source in COPIED {
         copy(&root().join("static").join(source), folder, &[])?;
     }
+    crate::element::mark_as_utf8(&folder.join("quorum-scope.loader.js"))?;
     rewrite_pages(folder, with_release)?;
     fs::write(folder.join(RELEASE_FILE), RELEASE)?;
     package::copy_licences(folder)?;

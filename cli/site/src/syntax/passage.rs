@@ -76,13 +76,18 @@ impl Passage {
         self.part(start..start.max(self.text.trim_end().len()))
     }
 
-    /// With `\"` as a quotation mark; with every backslash taken for an escape if `escape` is one alone.
+    /// With `\"` as a quotation mark; with every backslash taken for an escape if `escape` is one alone. Then `\u{e4}` is `ä`.
     pub fn without_escapes(&self, escape: &str) -> Self {
         let mut plain = Self::new("", self.start());
         let mut from = 0;
         while let Some(at) = self.text[from..].find(escape) {
             let at = from + at;
             plain.push_part(self, from..at);
+            if let Some((character, length)) = numbered_character(&self.text[at..]) {
+                plain.push_for(&character.to_string(), self.origin(at));
+                from = at + length;
+                continue;
+            }
             let next = self.text[at + 1..].chars().next();
             from = at + 1 + next.map_or(0, char::len_utf8);
             plain.push_part(self, at + 1..from);
@@ -114,6 +119,13 @@ impl Passage {
             .nth(column.saturating_sub(1) as usize);
         line.origin(before.map_or(line.text.len(), |(at, _)| at))
     }
+}
+
+/// The character of an escape such as `\u{e4}` at the start of a text, and the escape's length.
+fn numbered_character(text: &str) -> Option<(char, usize)> {
+    let (digits, rest) = text.strip_prefix("\\u{")?.split_once('}')?;
+    let character = char::from_u32(u32::from_str_radix(digits, 16).ok()?)?;
+    Some((character, text.len() - rest.len()))
 }
 
 /// Line and column of a byte of a text, both from 1, the column in characters. A byte-order mark is none.

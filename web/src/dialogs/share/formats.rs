@@ -240,11 +240,55 @@ fn without_end(text: &str) -> String {
     shortened.unwrap_or_else(|| text.to_owned())
 }
 
+/// The same script in ASCII, which a host page reads alike in any charset.
+fn ascii_script(text: &str) -> String {
+    let Some(script) = parse(text).ok().filter(|_| needs_escapes(text)) else {
+        return text.to_owned();
+    };
+    // A printed script has no comments or typographic marks, so only its texts and paths need escapes.
+    let printed = Deck::read(text).write_into(&script.to_string());
+    let lines: Vec<_> = printed.lines().map(ascii_line).collect();
+    lines.join("\n")
+}
+
+/// Whether a text has characters that a host page may misread, or that [`element`] escapes.
+fn needs_escapes(text: &str) -> bool {
+    !text.is_ascii() || text.contains("</") || text.contains("<!--")
+}
+
+/// A printed line in ASCII. Only a quoted text can hold an escape, so a path that needs one gets quotes.
+fn ascii_line(line: &str) -> String {
+    let (mut is_quoted, mut is_escaped) = (false, false);
+    let tokens = line.split(|letter| {
+        is_quoted ^= letter == '"' && !is_escaped;
+        is_escaped = is_quoted && letter == '\\' && !is_escaped;
+        letter == ' ' && !is_quoted
+    });
+    let tokens = tokens.map(|token| {
+        // Brackets at the end of a bare path belong to the condition around it.
+        let path = token.trim_end_matches(')');
+        if token.starts_with('/') && needs_escapes(token) {
+            quoted(path) + &token[path.len()..]
+        } else {
+            token.to_owned()
+        }
+    });
+    let mut ascii = String::new();
+    for letter in tokens.collect::<Vec<_>>().join(" ").chars() {
+        if letter.is_ascii() {
+            ascii.push(letter);
+        } else {
+            ascii.extend(letter.escape_unicode());
+        }
+    }
+    ascii
+}
+
 /// What a course page holds to show a script. The empty line keeps the script whole in
 /// Markdown, where it would otherwise end at the first empty line of its own.
 fn element(folder: &str, settings: &Settings, script: &str) -> String {
     // Data may hold the tag that would end the script, or the comment that would hide its end.
-    let script = script
+    let script = ascii_script(script)
         .trim_end()
         .replace("</", "<\\u{2f}")
         .replace("<!--", "<\\u{21}--");
@@ -266,8 +310,9 @@ fn element(folder: &str, settings: &Settings, script: &str) -> String {
 /// The same as a block of Markdown. Data may hold a fence, and a longer one is round it.
 fn block(settings: &Settings, question: &[String], script: &str) -> String {
     let line = |(name, value): &(&str, String)| format!("{name} {value}").trim_end().to_owned();
-    let head: Vec<_> = settings.iter().map(line).chain(question.to_vec()).collect();
-    let text = format!("{}\n\n{}", head.join("\n"), script.trim_end());
+    let question = question.iter().map(|line| ascii_line(line));
+    let head: Vec<_> = settings.iter().map(line).chain(question).collect();
+    let text = format!("{}\n\n{}", head.join("\n"), ascii_script(script).trim_end());
     let longest = text.split(|letter| letter != '`').map(str::len).max();
     let fence = "`".repeat(longest.unwrap_or(0).max(2) + 1);
     format!("{fence}quorumscope\n{text}\n{fence}\n")
@@ -286,6 +331,26 @@ mod tests {
     use quorumscope_core::view::digest_of;
 
     use super::*;
+
+    #[test]
+    fn every_format_for_pasting_is_ascii_and_keeps_its_meaning() {
+        let script = "# Zürich\ntitle “Größe”\nservers 3\nslide 1ms \"⟨1, 1⟩\" \"😀 \\\"é\\\\\"\ntimeout S1\nuntil leader\n\
+            client A open S1\nclient A create /ä\\ö \"</script> ü\"\nclient A create /a<!--b\n\
+            until (znode /a<!--b and znode /ä\\ö) or S2 crashed\ncut S1 → S2\n\
+            ask \"Wählt S2?\" choice \"Ja ✓\" if znode /ä\\ö choice \"Nein\" if not znode /ä\\ö\nwait 5µs\n";
+        let formats = Formats::of_script("https://example.org/", script, Vec::new(), None);
+        for text in [&formats.figure, &formats.markdown, &formats.frame] {
+            assert!(text.is_ascii(), "{text}");
+        }
+        let (_, pasted) = formats.figure.split_once("plain\">\n").unwrap();
+        let (pasted, _) = pasted.split_once("</script>").unwrap();
+        let printed = |text| parse(text).unwrap().to_string();
+        assert_eq!(printed(pasted), printed(script));
+        assert_eq!(Deck::read(pasted), Deck::read(script));
+        assert_eq!(Deck::read(script).edits().len(), 1);
+        let choice = r#"choice "Ja \u{2713}" if znode "/\u{e4}\\\u{f6}""#;
+        assert!(formats.markdown.contains(choice), "{}", formats.markdown);
+    }
 
     #[test]
     fn a_chapters_question_plays_the_authors_run_through_a_violation() {
