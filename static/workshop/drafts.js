@@ -1,9 +1,11 @@
-// The reader's program in the browser's storage, with the earlier ones that a solution, a link or a fresh start has replaced.
+// The reader's program and protocol in the browser's storage, with the earlier ones that a solution, a link or a fresh start has replaced.
 
 const MAX_EARLIER = 10;
 
+/** @typedef {{ current?: string, earlier: string[], protocol?: string }} Stored */
+
 export class Drafts {
-  /** Used where storage is full or forbidden. @type {{ current?: string, earlier: string[] } | undefined} */
+  /** Used where storage is full or forbidden. @type {Stored | undefined} */
   #unsaved;
   #key;
   #given;
@@ -25,6 +27,15 @@ export class Drafts {
     return this.#read().current ?? this.#given[0];
   }
 
+  /** Undefined until the reader has chosen a protocol. */
+  get protocol() {
+    return this.#read().protocol;
+  }
+
+  set protocol(protocol) {
+    this.#write({ ...this.#read(), protocol });
+  }
+
   get hasEarlier() {
     return this.#read().earlier.length > 0;
   }
@@ -37,7 +48,12 @@ export class Drafts {
   save(source, before, earlier = this.#read().earlier) {
     const { current } = this;
     if (current !== before && current !== source && !this.#given.includes(current)) earlier = [current, ...earlier];
-    const state = { current: source === this.#given[0] ? undefined : source, earlier: [...new Set(earlier)].filter((draft) => draft !== source).slice(0, MAX_EARLIER) };
+    earlier = [...new Set(earlier)].filter((draft) => draft !== source).slice(0, MAX_EARLIER);
+    this.#write({ current: source === this.#given[0] ? undefined : source, earlier, protocol: this.protocol });
+  }
+
+  /** @param {Stored} state */
+  #write(state) {
     try {
       localStorage.setItem(this.#key, JSON.stringify(state));
       this.#unsaved = undefined;
@@ -61,11 +77,11 @@ export class Drafts {
     this.save(previous, current, this.#given.includes(current) ? others : [...others, current]);
   }
 
-  /** @returns {{ current?: string, earlier: string[] }} */
+  /** @returns {Stored} */
   #read() {
     try {
-      const { current, earlier } = this.#unsaved ?? JSON.parse(localStorage.getItem(this.#key) ?? "");
-      return { current: current?.toString(), earlier: earlier.map(String) };
+      const { current, earlier, protocol } = this.#unsaved ?? JSON.parse(localStorage.getItem(this.#key) ?? "");
+      return { current: current?.toString(), earlier: earlier.map(String), protocol: ["zab", "raft"].find((name) => name === protocol) };
     } catch {
       return { earlier: [] };
     }

@@ -70,8 +70,8 @@ class QuorumWorkshop extends HTMLElement {
       event.stopPropagation();
       if (event.key === "Enter" && (event.ctrlKey || event.metaKey) && !this.#job) this.#start(true);
     };
-    this.#protocol.onchange = () => this.#refresh();
-    this.#protocol.value = this.getAttribute("protocol") ?? "zab";
+    this.#protocol.onchange = () => this.#handleProtocol();
+    this.#protocol.value = this.#drafts.protocol ?? this.getAttribute("protocol") ?? "zab";
     const hints = make("ol", { className: "hints", ariaLive: "polite" });
     const shadow = this.attachShadow({ mode: "open" });
     shadow.adoptedStyleSheets = [QuorumWorkshop.sheet];
@@ -121,6 +121,13 @@ class QuorumWorkshop extends HTMLElement {
     );
   }
 
+  #handleProtocol() {
+    this.#drafts.protocol = this.#protocol.value;
+    // After a reload, a link's protocol overrules the stored one.
+    if (sharedProgram(this.id)?.source !== undefined) history.replaceState(history.state, "", programLink(this.id, this.#source, this.#protocol.value));
+    this.#refresh();
+  }
+
   #handleChange() {
     if (this.#source === this.#previous) return;
     this.#drafts.save(this.#source, this.#previous);
@@ -150,7 +157,10 @@ class QuorumWorkshop extends HTMLElement {
    */
   #show(source, notice) {
     // A reload must bring back this program, not that of a link.
-    if (sharedProgram(this.id)) history.replaceState(history.state, "", location.href.split("#")[0]);
+    if (sharedProgram(this.id)) {
+      history.replaceState(history.state, "", location.href.split("#")[0]);
+      this.#drafts.protocol = this.#protocol.value;
+    }
     this.#display(source, this.#drafts.isStored ? notice : "This browser does not store your program. Copy a link to keep it.");
   }
 

@@ -84,7 +84,7 @@ export function makeHandle(session) {
       event = new Promise((resolve) => (call.notify = resolve));
       if (typeof watch === "function") call.watcher = watch;
     }
-    return request(call).then((answer) => ({ ...answer, event }));
+    return request(call).then((answer) => ({ ...answer, event, call }));
   }
 
   return Object.freeze({
@@ -112,9 +112,12 @@ export function makeHandle(session) {
     getData: (path, watch) => read("getData", "get", path, watch).then(({ data, stat, event }) => ({ data, stat, event })),
     /** @param {unknown} path @param {unknown} [watch] */
     getChildren: (path, watch) =>
-      read("getChildren", "children", path, watch).then(({ children, event }) => {
+      read("getChildren", "children", path, watch).then(({ children, event, call }) => {
         const list = [...children];
-        return Object.defineProperties(list, { children: { value: list }, event: { value: event } });
+        // The explanation of a failure may blame the program's order only if it knows that order.
+        if (!run.sorts) call.head = list[0];
+        const sort = (/** @type {(left: string, right: string) => number} */ compare) => ((call.head = Array.prototype.sort.call(list, compare)[0]), list);
+        return Object.defineProperties(list, { children: { value: list }, event: { value: event }, sort: { value: sort } });
       }),
     /** @param {unknown} path */
     sync: (path = "/") => request({ name: "sync", verb: "sync", fields: { path: checkPath(path) } }).then(() => {}),

@@ -51,11 +51,11 @@ export class Facts {
   /** @param {object} symptom What the judge has seen. */
   serialise(symptom) {
     const calls = this.#calls.map(({ session, call, task, sent }) => {
-      const { id, line, verb, fields, zxid, error, answer, loss } = call;
+      const { id, line, verb, fields, zxid, error, answer, loss, head } = call;
       const path = fields.path ?? "";
       const request = { id, line, verb, path, task, sent, copy: session.copy.name, session: session.number, method: call.name, name: znodeName(path), watches: Boolean(fields.watch) };
       const shown = verb === "children" ? listOf(answer?.children ?? []) : quoted(answer?.data ?? "");
-      return { ...request, zxid, error, loss, answer: shown, ended: call.moment?.position, fired: call.fired?.position };
+      return { ...request, zxid, error, loss, answer: shown, head: typeof head === "string" ? head : undefined, ended: call.moment?.position, fired: call.fired?.position };
     });
     const sessions = this.#run.sessions.map((session) => ({ copy: session.copy.name, ended: session.end?.position, isShutDown: session.copy.isStopped && session === session.copy.session }));
     return JSON.stringify({ calls, changes: this.#changes, sessions, symptom });

@@ -23,7 +23,7 @@ async function work({ Ensemble }, job, send) {
     return { hasPassed: false, headline: [`Line ${line} has a syntax error`, "."], explanation: `${mistake.message.slice(0, 300)}.${isAtEnd ? " A closing bracket or quotation mark is probably missing, maybe further up." : ""}`, summary: "The program did not start.", line };
   }
   const program = compile(job.source, [...exercise.functions, ...(exercise.optional ?? [])]);
-  const report = await search({ Ensemble, protocol: job.protocol, exercise, program, realm: seal(send) }, job, send);
+  const report = await search({ Ensemble, protocol: job.protocol, exercise, program, sorts: /sort/i.test(job.source), realm: seal(send) }, job, send);
   const advice = awaitAdvice(report, job.source);
   if (report.account && advice) report.account.cause.sentences.push(advice.trim());
   return { ...report, explanation: report.explanation + advice };

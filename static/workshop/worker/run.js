@@ -30,6 +30,7 @@ const MAX_MOMENTS = 2000;
  * @property {string} protocol
  * @property {Exercise} exercise
  * @property {(globals: object) => Record<string, Function | undefined>} program
+ * @property {boolean} sorts Whether the program's text mentions sorting.
  * @property {Realm} realm
  *
  * @typedef {object} Realm
@@ -94,6 +95,7 @@ export class Run {
     this.seed = seed;
     this.isTraced = isTraced;
     this.program = bench.program;
+    this.sorts = bench.sorts;
     // As in ZooKeeper, a Raft leader without a majority must step down, or its clients would never move.
     const settings = bench.protocol === "raft" ? "set check-quorum on\nset pre-vote on\n" : "";
     this.ensemble = new bench.Ensemble(`protocol ${bench.protocol}\nservers ${SERVERS}\nseed ${seed}\nset session-timeout ${SESSION_TIMEOUT}ms\nset latency 2ms..8ms\nset client-latency 1ms..5ms\n${settings}`);

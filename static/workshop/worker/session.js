@@ -38,6 +38,7 @@ const WATCHES_OF_EVENT = { NodeCreated: ["data", "exist"], NodeDataChanged: ["da
  * @property {number} [xid]
  * @property {number} [zxid] That of its reply.
  * @property {Answer} [answer]
+ * @property {unknown} [head] The first of the children in the program's own order, if that order is known.
  * @property {string} [error]
  * @property {[Loss, number]} [loss] What it has lost, and the position of that moment.
  * @property {Moment} [moment] When it ended.

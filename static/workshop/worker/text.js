@@ -1,10 +1,15 @@
 // Values and paths as short texts.
 
 /**
- * Shortens a path in its middle, because its end tells it from the others.
+ * Leaves out what tells no two znodes apart: the zeros within a session's id and before a sequence number, and all but
+ * the first group of a random UUID.
  * @param {string} path
  */
-export const shortPath = (path) => path.replace(/(?<=^|\/)([^/]*)(0{6}\d{4})$/, (_, prefix, number) => `${prefix.length > 10 ? `${prefix.slice(0, 5)}…${prefix.replace(/.*[\p{L}\p{N}]/u, "").slice(-1)}`.replace(/…$/, "") : prefix}…${number.replace(/^0+(?=\d\d)/, "")}`);
+export const shortPath = (path) =>
+  path
+    .replace(/0{6}\d{4}$/, (number) => number.replace(/^0+(?=\d\d)/, "…"))
+    .replace(/(?<=0x[\da-f]{1,2}?)0{4,}/g, "…")
+    .replace(/(?<=[\da-f]{8})(-[\da-f]{4}){3}-[\da-f]{12}/g, "…");
 
 /**
  * A value as a short text, whatever a program has made of it.

@@ -63,6 +63,9 @@ fn a_draft_outlasts_a_reload_the_solution_and_a_link() {
     workshop.press("Copy a link");
     page.see(&workshop.part(".notice input"));
     let link = page.clipboard();
+    let protocol = format!("$('{}')", workshop.part("select"));
+    page.eval(&format!("{protocol}.focus()"));
+    page.press("ArrowDown");
     workshop.write("// mine");
     workshop.press("Show a solution");
     assert!(code().contains("zk.sessionId"));
@@ -77,6 +80,7 @@ fn a_draft_outlasts_a_reload_the_solution_and_a_link() {
     page.requests();
     page.open(&link);
     assert_eq!(code(), "while (true); // théirs ✓");
+    assert_eq!(page.eval(&format!("{protocol}.value")), "zab");
     assert!(
         workshop
             .text(".notice")
@@ -91,6 +95,7 @@ fn a_draft_outlasts_a_reload_the_solution_and_a_link() {
     page.leave();
     page.open(CHAPTER);
     assert_eq!(code(), "// mine");
+    assert_eq!(page.eval(&format!("{protocol}.value")), "raft");
 }
 
 #[test]

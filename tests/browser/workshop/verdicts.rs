@@ -158,3 +158,37 @@ fn a_failure_replays_without_its_program() {
         assert!(found.is_some(), "{path} is not in the replay");
     }
 }
+
+#[test]
+fn a_locks_order_its_test_of_the_place_and_its_missing_sync_are_told_apart() {
+    let page = Page::blank();
+    page.open(CHAPTER);
+    let workshop = Workshop::of(&page, "lock");
+    let solution = workshop.given("solution");
+    let judge = |source: &str| {
+        workshop.write(source);
+        workshop.try_to_break()
+    };
+
+    let sorting = solution.lines().position(|line| line.contains(".sort("));
+    let verdict = judge(&solution.replace(".sort(byNumber)", ".sort()"));
+    verdict.assert_fails_with(&format!("Look at line {}.", sorting.unwrap() + 1));
+
+    let lax = solution.replace("place === 0", "place <= 1");
+    let lax = lax.replace("`${zk.sessionId}-`", "`client-${zk.sessionId}_`");
+    for sort in [".sort(", ".toSorted("] {
+        let verdict = judge(&lax.replace(".sort(", sort));
+        verdict.assert_fails_with("which place you test for");
+        assert!(!verdict.text.contains("Look at line"), "{verdict:?}");
+        // The names differ in their sessions, and not only in their numbers.
+        let names = verdict.text.split("client-").skip(1);
+        let mut sessions = names.map(|name| name.split_once('_').unwrap().0);
+        let (first, second) = (sessions.next().unwrap(), sessions.next().unwrap());
+        assert!(first != second && first.contains('…'), "{verdict:?}");
+    }
+
+    let verdict = judge(include_str!("../../data/workshop/lock/wrong-no-sync.js"));
+    verdict.assert_fails_with("has created two znodes");
+    verdict.assert_fails_with("Look at line 7.");
+    verdict.assert_fails_with("Call sync");
+}

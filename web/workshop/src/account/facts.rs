@@ -61,6 +61,8 @@ pub(super) struct Call {
     pub(super) error: Option<String>,
     /// The data or the children, as the reader sees them.
     pub(super) answer: String,
+    /// The first of the children in the program's own order, if that order is known.
+    pub(super) head: Option<String>,
     pub(super) loss: Option<(Loss, Moment)>,
     /// When a change fired its watch.
     pub(super) fired: Option<Moment>,

@@ -5,7 +5,21 @@ use super::causes::{Cause, on_line};
 use super::facts::{Call, Change, Facts, Moment, Turn, Verb, parent};
 
 pub(super) const ORDER: &str = "Children come in any order. Only the ten digits at the end of a name give its place in the queue.";
+const PLACE: &str = "It is a copy's turn exactly when its znode has the lowest number in the list. Check which place you test for, and how you sort.";
 const RACE: &str = "Another copy can act between a read and a write. Let the write itself decide, by a version, a fixed name or a sequence number.";
+
+impl Cause {
+    /// Blames a list's line only if the program's order does not begin with the `oldest` znode. No call shows the line that
+    /// tests a copy's place.
+    pub(super) fn blame_order(self, list: &Call, oldest: &Change) -> Self {
+        let head = list.head.as_deref();
+        if head.is_some_and(|head| oldest.path.rsplit('/').next() != Some(head)) {
+            self.blame(list.line, ORDER)
+        } else {
+            self.blame(None, PLACE)
+        }
+    }
+}
 
 impl Facts {
     pub(super) fn conflict(&self, role: &str, earlier: &Turn, later: &Turn) -> Option<Account> {
@@ -194,7 +208,7 @@ impl Facts {
                     "{copy} goes ahead, although {} in that list is older than its own znode.",
                     first.name
                 );
-                return Some(self.outcome(last).say(sentence).blame(last.line, ORDER));
+                return Some(self.outcome(last).say(sentence).blame_order(last, first));
             }
             None if last.watches && self.finds_znode(last) && has_expired => self
                 .outcome(last)

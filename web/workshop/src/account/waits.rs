@@ -3,7 +3,6 @@
 use super::Account;
 use super::causes::{Cause, on_line};
 use super::facts::{Call, Change, END, Effect, Facts, Verb, Waiter, parent};
-use super::turns::ORDER;
 
 impl Facts {
     pub(super) fn stuck(&self, waiters: &[Waiter], compete: bool) -> Option<Account> {
@@ -86,6 +85,16 @@ impl Facts {
                     .say("No later delete succeeds."),
                 "never deleted".into(),
             )
+        } else if let Some(first) = self.unknown_create(znode) {
+            let truth = format!(
+                "{copy} has created two znodes, and the second, {name}, now blocks every copy"
+            );
+            (
+                "its first create has failed",
+                truth,
+                self.repeated(first, create),
+                format!("{copy}'s second znode"),
+            )
         } else if let Some(second) = second {
             let belief = if create.error.is_some() {
                 "its first create has failed"
@@ -112,6 +121,16 @@ impl Facts {
             )
         };
         Some(Account::new(copy, belief, truth, cause).marking(&znode.path, note))
+    }
+
+    /// A create that has seemed to fail, and whose znode still existed when the same session created this one.
+    fn unknown_create(&self, znode: &Change) -> Option<&Call> {
+        let second = self.author(znode)?;
+        let earlier = self.queue(znode.at).into_iter();
+        let mut creates = earlier.filter_map(|earlier| self.author(earlier));
+        creates.find(|first| {
+            first.session == second.session && first.is_like(second) && first.error.is_some()
+        })
     }
 
     /// Why a copy waits in vain. `first` is its own znode, if that is the oldest.
@@ -210,7 +229,7 @@ impl Facts {
                         on_line(last.line)
                     ))
                     .show(last.ended)
-                    .blame(read.line, ORDER)
+                    .blame_order(read, own)
             } else {
                 cause.say(format!("{copy} does not take its turn after that answer."))
                 .blame(read.line, "A copy must recognise its own znode: by stat.ephemeralOwner, or by its name, which getChildren gives without the path.")
