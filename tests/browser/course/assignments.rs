@@ -222,6 +222,24 @@ fn a_replayed_solution_does_not_scroll_away_from_the_result() {
 }
 
 #[test]
+fn a_task_that_the_student_has_left_on_its_way_to_the_goal_counts() {
+    let folder = tempfile::tempdir().unwrap();
+    let (_site, browser) = open(folder.path(), "locks#challenge");
+    browser.execute(
+        "const { figure } = all[0];
+        figure.speed = 0.001;
+        await figure.act('client C kill');
+        Object.defineProperty(document, 'hidden', { value: true });
+        Object.defineProperty(document, 'visibilityState', { value: 'hidden' });
+        document.dispatchEvent(new Event('visibilitychange'));",
+        &[],
+    );
+    browser.wait_until("sheet.answers[0] !== null");
+    let row = hand_in(&browser, folder.path(), "1 of 1", &["--course", "course"]);
+    assert_eq!(row.split(',').nth(2), Some("1"));
+}
+
+#[test]
 fn a_solution_from_before_the_start_is_not_stored() {
     let folder = tempfile::tempdir().unwrap();
     let (_site, browser) = open(folder.path(), "liars#challenge");
