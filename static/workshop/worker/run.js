@@ -190,7 +190,8 @@ export class Run {
     if (this.#isOver) return;
     this.failure = failure;
     this.account = failure.symptom && this.explain(failure.symptom);
-    failure.line = this.account?.cause.line ?? failure.line;
+    // If the account blames no line, the copy's last call is not to blame either.
+    if (this.account) failure.line = this.account.cause.line ?? undefined;
     this.tell("end", failure.copy, failure.label, failure.text, failure.line);
     this.#isOver = true;
   }

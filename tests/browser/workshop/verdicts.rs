@@ -163,6 +163,7 @@ fn a_failure_replays_without_its_program() {
 fn a_locks_order_its_test_of_the_place_and_its_missing_sync_are_told_apart() {
     let page = Page::blank();
     page.open(CHAPTER);
+    page.prefer(&[("prefers-reduced-motion", "reduce")]);
     let workshop = Workshop::of(&page, "lock");
     let solution = workshop.given("solution");
     let judge = |source: &str| {
@@ -180,6 +181,8 @@ fn a_locks_order_its_test_of_the_place_and_its_missing_sync_are_told_apart() {
         let verdict = judge(&lax.replace(".sort(", sort));
         verdict.assert_fails_with("which place you test for");
         assert!(!verdict.text.contains("Look at line"), "{verdict:?}");
+        let marks = format!("$$('{}').length", workshop.part(".marked"));
+        assert_eq!(page.eval(&marks), 0);
         // The names differ in their sessions, and not only in their numbers.
         let names = verdict.text.split("client-").skip(1);
         let mut sessions = names.map(|name| name.split_once('_').unwrap().0);
