@@ -186,7 +186,6 @@ fn a_shared_question_reads_the_same_on_a_page_in_another_charset() {
     for (charset, file) in [("windows-1252", "single"), ("utf-16le", "loader")] {
         let body = body.replace(folder, "/").replace("loader", file);
         let site = Site::dist_below("", &[("/page.html", &body)]);
-        let body = body.clone();
         site.rewrite(move |path, answer| {
             let kind = match path.rsplit('.').next() {
                 Some("js") => "text/javascript".to_owned(),

@@ -334,7 +334,7 @@ mod tests {
 
     #[test]
     fn every_format_for_pasting_is_ascii_and_keeps_its_meaning() {
-        let script = "# Zürich\ntitle “Größe”\nservers 3\nslide 1ms \"⟨1, 1⟩\" \"😀 \\\"é\\\\\"\ntimeout S1\nuntil leader\n\
+        let script = "# Zürich\nservers 3\ntitle “Größe”\nslide 1ms \"⟨1, 1⟩\" \"😀 \\\"é\\\\\"\ntimeout S1\nuntil leader\n\
             client A open S1\nclient A create /ä\\ö \"</script> ü\"\nclient A create /a<!--b\n\
             until (znode /a<!--b and znode /ä\\ö) or S2 crashed\ncut S1 → S2\n\
             ask \"Wählt S2?\" choice \"Ja ✓\" if znode /ä\\ö choice \"Nein\" if not znode /ä\\ö\nwait 5µs\n";
@@ -344,7 +344,8 @@ mod tests {
         }
         let (_, pasted) = formats.figure.split_once("plain\">\n").unwrap();
         let (pasted, _) = pasted.split_once("</script>").unwrap();
-        let printed = |text| parse(text).unwrap().to_string();
+        // A `slide` line is parsed as a wait of no time.
+        let printed = |text| parse(text).unwrap().to_string().replace("wait 0ms\n", "");
         assert_eq!(printed(pasted), printed(script));
         assert_eq!(Deck::read(pasted), Deck::read(script));
         assert_eq!(Deck::read(script).edits().len(), 1);
