@@ -222,6 +222,24 @@ fn a_replayed_solution_does_not_scroll_away_from_the_result() {
 }
 
 #[test]
+fn a_task_that_the_student_has_left_on_its_way_to_the_goal_counts() {
+    let folder = tempfile::tempdir().unwrap();
+    let (_site, browser) = open(folder.path(), "locks#challenge");
+    browser.execute(
+        "const { figure } = all[0];
+        figure.speed = 0.001;
+        await figure.act('client C kill');
+        Object.defineProperty(document, 'hidden', { value: true });
+        Object.defineProperty(document, 'visibilityState', { value: 'hidden' });
+        document.dispatchEvent(new Event('visibilitychange'));",
+        &[],
+    );
+    browser.wait_until("sheet.answers[0] !== null");
+    let row = hand_in(&browser, folder.path(), "1 of 1", &["--course", "course"]);
+    assert_eq!(row.split(',').nth(2), Some("1"));
+}
+
+#[test]
 fn a_solution_from_before_the_start_is_not_stored() {
     let folder = tempfile::tempdir().unwrap();
     let (_site, browser) = open(folder.path(), "liars#challenge");
@@ -265,4 +283,25 @@ fn the_second_examination_counts_a_shuffled_choice_as_it_is_written() {
     assert_eq!(browser.eval("sheet.answers"), browser.eval(topmost));
     let row = hand_in(&browser, folder.path(), "5 of 16", &[]);
     assert_eq!(row.split(',').nth(2), Some("5"));
+}
+
+#[test]
+fn links_of_both_versions_of_the_second_examination_keep_their_score_and_their_questions() {
+    let site = Site::dist();
+    let browser = Browser::start(&site);
+    // The page of 0.1.9 wrote the first version, and a lecturer's own build of the same questions the second.
+    for version in ["b5f6448f", "3139ba13"] {
+        let keys = [1, 1, 0, 1, 1, 2, 0, 1, 1, 2, 1, 1, 1, 2, 1, 1].map(|choice| [choice]);
+        let sheet = json!({
+            "edition": version, "number": 5, "name": "Placeholder", "assignment": "second-examination", "behaviour": 18,
+            "answers": [0, 0, 0, 2, 1, 0, 2, 2, 1, 0, 2, 2, 0, 2, 1, 0], "seeds": vec![(); 16], "keys": keys,
+        });
+        let code = quorumscope_core::script::link::encode(&sheet.to_string());
+        browser.leave();
+        browser.open(&format!("second-examination.html#hand-in={code}"));
+        browser.see(".foot h2");
+        assert_eq!(browser.text(".foot h2"), "5 of 16 are right", "{version}");
+        let asked = browser.eval("$$('quorum-question').map(one => one.question.text).join()");
+        assert!(asked.as_str().unwrap().contains("S1 answer within 100 ms"));
+    }
 }
