@@ -55,7 +55,7 @@ pub(crate) struct Watching {
     pub(crate) plays: bool,
     pub(crate) is_compared: bool,
     pub(crate) other_branch: Option<u32>,
-    /// Whether the reader has given the same first commands as an example, so that they are no set-up.
+    /// Whether the reader has given the first command, so that the run is no example even if it comes to look like one.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_begun_by_hand: bool,
     /// The checksum of the saved run's file that it was opened from.

@@ -9,7 +9,6 @@ use quorumscope_core::time::Time;
 
 use super::Model;
 use super::opening::Opening;
-use crate::menus::examples;
 use crate::state::disaster::FoundDisaster;
 use crate::state::draft::{Draft, modernize};
 use crate::state::lecture::Bookmark;
@@ -162,7 +161,7 @@ impl Model {
                 plays: self.playback.playing && !self.has_work(),
                 is_compared: self.is_compared,
                 other_branch: self.other_branch.map(|other| player.archived_id(other)),
-                is_begun_by_hand: self.is_begun_by_hand && examples::running(player).is_some(),
+                is_begun_by_hand: self.is_begun_by_hand,
                 file: self.opened_file,
             },
             pane: self

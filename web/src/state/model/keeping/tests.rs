@@ -5,6 +5,7 @@ use quorumscope_core::script::{Protocol, link};
 
 use super::*;
 use crate::browser::fake::{Storage, WINDOW, Window, clock};
+use crate::menus::examples;
 use crate::state::launch::launch;
 use crate::state::lecture::Lecture;
 use crate::state::library::{MAX_VIEWED_RUNS, Objection};
@@ -393,6 +394,21 @@ fn a_reload_keeps_an_act_in_the_addressed_file_of_an_earlier_release_or_in_its_s
         assert!(reloaded.model.resume(tab.library().stamp.clone(), true));
         assert!(reloaded.model.script().contains("/mine-0-"));
     }
+}
+
+#[test]
+fn a_run_with_the_commands_of_an_example_stays_the_readers_over_any_reload() {
+    let mut example = Tab::open(&Storage::default());
+    example.show_example(1);
+    let mut tab = Tab::open(&Storage::default());
+    tab.show("servers 1\nseed 1\n", Some(PLAIN));
+    for timed in example.model.player.commands() {
+        tab.model.player.advance(timed.at.since(tab.model.player.now()));
+        tab.model.run(&timed.command.to_string()).unwrap();
+        tab.reload();
+    }
+    assert!(examples::running(&tab.model.player).is_some());
+    assert!(tab.model.example().is_none());
 }
 
 #[test]
