@@ -43,10 +43,6 @@ pub(crate) enum Problem {
     )]
     Nul,
     #[error(
-        "The file ends in text that has no line end and cannot be read as events. Was UTF-8 appended to a file that `>` in Windows PowerShell wrote as UTF-16? Write the whole trace in one encoding, and end its last line."
-    )]
-    Garbled,
-    #[error(
         "A second trace begins here. Give each run its own file. If processes share this file, check it with --merge."
     )]
     SecondHeader,

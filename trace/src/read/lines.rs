@@ -42,11 +42,6 @@ impl<'a> Lines<'a> {
         })
     }
 
-    /// Whether the line that was read last has its delimiter. Only a file's last line can lack it.
-    pub(super) fn is_ended(&self) -> bool {
-        self.text.last() == Some(&self.delimiter)
-    }
-
     /// Reads the next line; false at the end of the file.
     pub(super) fn advance(&mut self) -> Result<bool, ReadError> {
         self.text.clear();

@@ -46,11 +46,7 @@ impl<'a> Source<'a> {
         }
         // The strict conversion is several times faster.
         let line = str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes), Cow::from);
-        let is_garbled_end = |text| !self.lines.is_ended() && is_garbled(text);
         match &mut Fields::parse(&line) {
-            Err(NoEvent::Output) if is_garbled_end(&line) => {
-                return Err(Problem::Garbled.at(number));
-            }
             Err(NoEvent::Output) => {
                 if !line.trim().is_empty() {
                     self.output_lines.get_or_insert((0, number)).0 += 1;
@@ -63,7 +59,6 @@ impl<'a> Source<'a> {
             Err(NoEvent::Damaged) => return Err(Problem::Syntax.at(number)),
             Err(NoEvent::TooManyItems) => return Err(Problem::TooManyItems.at(number)),
             Err(NoEvent::CutOff) => self.cut_off = Some(number),
-            Ok((_, [_, after])) if is_garbled_end(after) => return Err(Problem::Garbled.at(number)),
             Ok((fields, [before, after])) => {
                 // A logger puts a prefix on every line, so only a prefix that could hide an event counts.
                 let may_hide_event =

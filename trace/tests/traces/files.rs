@@ -376,17 +376,19 @@ fn a_gzip_member_that_is_cut_off_at_any_byte_is_counted() {
 }
 
 #[test]
-fn utf8_that_is_appended_to_utf16_is_refused() {
+fn utf8_that_is_appended_to_utf16_is_counted() {
     let text = committed().text();
     let (start, last) = text.split_at(text.trim_end().rfind('\n').unwrap() + 1);
     for order in [u16::to_le_bytes, u16::to_be_bytes] {
         for (start, line) in [(start, 10), (start.trim_end(), 9)] {
             let marked = format!("\u{feff}{start}");
             let utf16 = marked.encode_utf16().flat_map(order);
-            let error = judge(utf16.chain(last.bytes()).collect::<Vec<_>>()).unwrap_err();
-            assert_eq!(error.line, Some(line));
-            assert!(error.to_string().contains("one encoding"), "{error}");
+            let file: Vec<_> = utf16.chain(last.bytes()).collect();
+            let verdict = read(&file[..]).unwrap().clean_verdict();
+            assert!(
+                verdict.contains(&format!("1 of {line} lines is left out")),
+                "{verdict}"
+            );
         }
     }
-    assert!(judge(format!("{text}领导者已经当选并且开始发送心跳\nPASS ✓")).is_ok());
 }
