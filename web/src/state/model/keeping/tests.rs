@@ -403,7 +403,9 @@ fn a_run_with_the_commands_of_an_example_stays_the_readers_over_any_reload() {
     let mut tab = Tab::open(&Storage::default());
     tab.show("servers 1\nseed 1\n", Some(PLAIN));
     for timed in example.model.player.commands() {
-        tab.model.player.advance(timed.at.since(tab.model.player.now()));
+        tab.model
+            .player
+            .advance(timed.at.since(tab.model.player.now()));
         tab.model.run(&timed.command.to_string()).unwrap();
         tab.reload();
     }
