@@ -32,7 +32,7 @@ pub(crate) const PROPERTIES: [Property; 4] = [
     },
 ];
 
-/// "At most one leader can be elected in a given term" (Raft, Figure 3).
+/// Election Safety: no term has two leaders (Raft, Figure 3).
 fn two_leaders_in_a_term(cluster: &Cluster) -> Option<String> {
     let mut leaders = cluster.leaders.iter();
     let mut before = leaders.next()?;
@@ -46,8 +46,7 @@ fn two_leaders_in_a_term(cluster: &Cluster) -> Option<String> {
     None
 }
 
-/// "If two logs contain an entry with the same index and term, then the logs are identical in all
-/// entries up through the given index" (Raft, Figure 3).
+/// Log Matching: two logs that share an index and a term agree from their start to that entry (Raft, Figure 3).
 fn logs_that_agree_only_later(cluster: &Cluster) -> Option<String> {
     let [one, two, three] = &cluster.machines;
     [(one, two), (one, three), (two, three)]
@@ -70,8 +69,7 @@ fn differ_before_they_agree(a: &Log<Command>, b: &Log<Command>) -> Option<Index>
         .find(|index| a.get(*index) != b.get(*index))
 }
 
-/// "If a log entry is committed in a given term, then that entry will be present in the logs of
-/// the leaders for all higher-numbered terms" (Raft, Figure 3).
+/// Leader Completeness: every leader has the entries that were committed in earlier terms (Raft, Figure 3).
 fn leader_without_a_committed_entry(cluster: &Cluster) -> Option<String> {
     cluster.machines.iter().find_map(|machine| {
         let replica = &machine.replica;
@@ -92,8 +90,7 @@ fn leader_without_a_committed_entry(cluster: &Cluster) -> Option<String> {
     })
 }
 
-/// "If a server has applied a log entry at a given index to its state machine, no other server
-/// will ever apply a different log entry for the same index" (Raft, Figure 3).
+/// State Machine Safety: all servers apply the same entry at each index (Raft, Figure 3).
 fn different_entries_committed(cluster: &Cluster) -> Option<String> {
     let differs = |machine: &Shared<Machine>| {
         let replica = &machine.replica;

@@ -40,9 +40,8 @@ pub(super) struct Election {
 }
 
 impl<P: Payload> Replica<P> {
-    /// "If a follower receives no communication over a period of time called the election
-    /// timeout, then it assumes there is no viable leader and begins an election" (Raft §5.2). A
-    /// candidate begins another.
+    /// A whole election timeout of silence makes a follower give up on its leader, and stand for election (Raft §5.2).
+    /// A candidate stands again.
     pub(super) fn election_timer_ran_down(&mut self, turn: &mut Turn<'_, P>) {
         let may_stand = self.may_stand();
         if self.notes.exception(!may_stand, || Check::NotVoter) {
@@ -76,9 +75,8 @@ impl<P: Payload> Replica<P> {
             && now.since(self.election.stood_at) >= least
     }
 
-    /// "A follower increments its current term and transitions to candidate state. It then votes
-    /// for itself and issues `RequestVote` RPCs in parallel to each of the other servers"
-    /// (Raft §5.2).
+    /// Makes this server a candidate of the next term. It takes its own vote, and asks all other voters for theirs at
+    /// once (Raft §5.2).
     pub(super) fn start_election(&mut self, reason: ElectionReason, turn: &mut Turn<'_, P>) {
         self.enter_term(figure_2::start_election(self.hard.term, self.id));
         let term = self.hard.term;
@@ -135,8 +133,7 @@ impl<P: Payload> Replica<P> {
         }
     }
 
-    /// Requests and their answers may be lost; "servers retry RPCs if they do not receive a
-    /// response in a timely manner" (Raft §5.1).
+    /// Requests and their answers may be lost, so a candidate asks the silent voters again (Raft §5.1).
     pub(super) fn repeat_vote_requests(&mut self, turn: &mut Turn<'_, P>) {
         self.start_heartbeat_timer(turn);
         // Those that wait for the disk have not even left yet.
@@ -343,8 +340,8 @@ impl<P: Payload> Replica<P> {
         }
     }
 
-    /// "Raft uses randomized election timeouts to ensure that split votes are rare" (Raft §5.2):
-    /// a fresh timeout for each start of the timer.
+    /// Each start of the timer draws a fresh timeout, so that two servers seldom stand at once and split the votes
+    /// (Raft §5.2).
     pub(super) fn reset_election_timer(&mut self, turn: &mut Turn<'_, P>) {
         let (least, most) = self.settings.election_timeout;
         self.election.timeout = turn.random.between(least, most);

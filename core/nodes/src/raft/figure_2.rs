@@ -1,4 +1,4 @@
-//! The decisions of the paper's Figure 2, in its order and its words.
+//! The decisions of the paper's Figure 2, in its order and with its names.
 //!
 //! Each function only decides. It changes nothing, and knows no switched rule or variant. Its comment names the function
 //! of [`Replica`](super::Replica) that applies those to the decision and carries it out, with its file in this folder.
@@ -32,7 +32,7 @@ pub(super) struct AppendRequest<P> {
 }
 
 impl<P> AppendRequest<P> {
-    /// The "index of last new entry". For a heartbeat, that is `prevLogIndex`.
+    /// The index at which the request's entries end. For a heartbeat, that is `prevLogIndex`.
     pub(super) fn last_new(&self) -> Index {
         Index::new(self.prev.index.number() + self.entries.len() as u64)
     }
@@ -41,7 +41,7 @@ impl<P> AppendRequest<P> {
 /// What an accepted `AppendEntries` does to the follower.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct LogUpdate {
-    /// The follower deletes its entry there, and all that follow it.
+    /// The follower cuts its log off before this entry.
     pub(super) conflict: Option<Conflict>,
     /// So many of the request's entries are in the log already. The follower appends the rest.
     pub(super) known: usize,
@@ -58,12 +58,12 @@ pub(super) fn append_entries<P: Payload>(
     commit_index: Index,
     request: &AppendRequest<P>,
 ) -> Result<LogUpdate, AppendRefusal> {
-    // 1. Reply false if term < currentTerm (§5.1).
+    // 1. A leader whose term is below currentTerm is outdated, so the follower rejects it (§5.1).
     if request.term < current_term {
         let (theirs, mine) = (request.term, current_term);
         return Err(AppendRefusal::StaleTerm { theirs, mine });
     }
-    // 2. Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm (§5.3).
+    // 2. The new entries must continue the follower's log, so that log needs prevLogTerm at prevLogIndex (§5.3).
     let (prev, last) = (request.prev, log.last_index());
     match log.term_at(prev.index) {
         None => Err(AppendRefusal::Missing { prev, last }),
@@ -81,21 +81,21 @@ pub(super) fn update_log<P: Payload>(
 ) -> LogUpdate {
     let known = log.agreeing(&request.entries);
     LogUpdate {
-        // 3. If an existing entry conflicts with a new one, delete the existing entry and all that follow it (§5.3).
-        // Without a conflict nothing is deleted, because the request may be older than entries that were stored since.
+        // 3. The leader's log wins, so the follower cuts its own off at the first conflict (§5.3). Without a conflict
+        // nothing is deleted, because the request may be older than entries that were stored since.
         conflict: request
             .entries
             .get(known)
             .and_then(|new| conflict_with(log, new)),
-        // 4. Append any new entries not already in the log.
+        // 4. The follower stores the entries that it still lacks.
         known,
-        // 5. If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry).
-        // Later entries of this log may not be the leader's. A short request must not lower the index, either.
+        // 5. commitIndex follows leaderCommit, but only as far as the request reaches, because later entries of this
+        // log may not be the leader's. A short request must not lower the index, either.
         commit_index: commit_index.max(request.leader_commit.min(request.last_new())),
     }
 }
 
-/// Two entries conflict if they have the "same index but different terms".
+/// An entry conflicts with the log if the log has another term at its index.
 fn conflict_with<P: Payload>(log: &Log<P>, new: &Entry<P>) -> Option<Conflict> {
     let (index, theirs) = (new.index, new.term);
     let mine = log.term_at(index).filter(|mine| *mine != theirs)?;
@@ -129,12 +129,12 @@ pub(super) enum Vote {
 /// The receiver implementation of `RequestVote`, at a voter whose log ends with `last`. `Replica::handle_request_vote`
 /// in `election/vote.rs` carries it out.
 pub(super) fn request_vote(voter: HardState, last: LogPosition, request: VoteRequest) -> Vote {
-    // 1. Reply false if term < currentTerm (§5.1).
+    // 1. A candidate whose term is below currentTerm is outdated, so it gets no vote (§5.1).
     if request.term < voter.term {
         return Vote::StaleTerm;
     }
-    // 2. If votedFor is null or candidateId, and candidate's log is at least as up-to-date as receiver's log, grant
-    // vote (§5.2, §5.4).
+    // 2. A voter has one vote in each term, so votedFor must not name another server (§5.2). The vote goes only to a
+    // candidate whose log is not behind the voter's (§5.4).
     match voter.voted_for {
         Some(other) if other != request.candidate => Vote::AlreadyVotedFor(other),
         _ if is_up_to_date(request.last, last) => Vote::Granted,
@@ -150,9 +150,8 @@ pub(super) fn is_up_to_date(theirs: LogPosition, mine: LogPosition) -> bool {
 
 // Rules for all servers
 
-/// "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to follower" (§5.1). Returns
-/// the state in that term, in which the server has not voted yet. `Replica::adopt_newer_term` in `receive.rs` carries
-/// it out.
+/// Any message with a term above currentTerm makes its receiver a follower in that term (§5.1). Returns the state in
+/// that term, in which the server has not voted yet. `Replica::adopt_newer_term` in `receive.rs` carries it out.
 pub(super) fn newer_term(current_term: Term, term: Term) -> Option<HardState> {
     let voted_for = None;
     (term > current_term).then_some(HardState { term, voted_for })
@@ -160,15 +159,14 @@ pub(super) fn newer_term(current_term: Term, term: Term) -> Option<HardState> {
 
 // Rules for followers and candidates (§5.2)
 //
-// "Respond to RPCs from candidates and leaders" decides nothing: `Replica::dispatch` in `receive.rs` passes each RPC to
-// its receiver above. A pre-candidate belongs to the extension in `election/prevote.rs`.
+// The first rule, that followers answer, decides nothing: `Replica::dispatch` in `receive.rs` passes each RPC to its
+// receiver above. A pre-candidate belongs to the extension in `election/prevote.rs`.
 
 /// Why the end of the election timeout starts an election, if it does. `Replica::election_timer_ran_down` in
 /// `election.rs` carries it out.
 ///
-/// - Followers: "If election timeout elapses without receiving `AppendEntries` RPC from current leader or granting vote
-///   to candidate: convert to candidate."
-/// - Candidates: "If election timeout elapses: start new election."
+/// - A follower stands for election, because it has neither heard its leader nor given a vote for so long.
+/// - A candidate stands again, because its election has found no winner.
 pub(super) fn election_timeout(standing: &Standing, term: Term) -> Option<ElectionReason> {
     match *standing {
         Standing::Follower { leader: None } => Some(ElectionReason::NoLeader),
@@ -181,8 +179,8 @@ pub(super) fn election_timeout(standing: &Standing, term: Term) -> Option<Electi
     }
 }
 
-/// "On conversion to candidate, start election: Increment currentTerm. Vote for self." `Replica::start_election` in
-/// `election.rs` then resets the election timer, and sends `RequestVote` to all other servers.
+/// A new candidate moves on to the next term, and gives itself that term's vote. `Replica::start_election` in
+/// `election.rs` then restarts the election timer, and asks the other servers with `RequestVote`.
 pub(super) const fn start_election(current_term: Term, id: ServerId) -> HardState {
     HardState {
         term: current_term.next(),
@@ -190,7 +188,7 @@ pub(super) const fn start_election(current_term: Term, id: ServerId) -> HardStat
     }
 }
 
-/// "If votes received from majority of servers: become leader." `Replica::count_vote` in `election.rs` carries it out.
+/// A candidate wins once a majority has voted for it. `Replica::count_vote` in `election.rs` carries it out.
 pub(super) fn wins_election(
     voters: &Configuration,
     majority: Quorum,
@@ -210,8 +208,8 @@ pub(super) enum LeaderContact {
     Rival,
 }
 
-/// "If `AppendEntries` RPC received from new leader: convert to follower." `Replica::follow` in `election.rs` carries
-/// it out.
+/// A candidate that hears the leader of its term has lost, and follows that leader. `Replica::follow` in `election.rs`
+/// carries it out.
 pub(super) const fn hear_leader(role: Role) -> LeaderContact {
     match role {
         Role::Follower => LeaderContact::StaysFollower,
@@ -226,8 +224,8 @@ pub(super) const fn hear_leader(role: Role) -> LeaderContact {
 // sends an empty `AppendEntries` to each server (§5.2). By default, the first one carries a no-op entry instead (§8,
 // `Algorithm::no_op`).
 
-/// "If command received from client: append entry to local log, respond after entry applied to state machine" (§5.3).
-/// `Replica::propose` in `mod.rs` carries it out.
+/// A client's command becomes the next entry of the leader's log. The client gets its answer only once that entry is
+/// applied (§5.3). `Replica::propose` in `mod.rs` carries it out.
 pub(super) fn new_entry<P: Payload>(term: Term, log: &Log<P>, content: Content<P>) -> Entry<P> {
     let index = log.last_index().next();
     Entry {
@@ -237,20 +235,20 @@ pub(super) fn new_entry<P: Payload>(term: Term, log: &Log<P>, content: Content<P
     }
 }
 
-/// "If last log index ≥ nextIndex for a follower: send `AppendEntries` RPC with log entries starting at nextIndex."
-/// Returns how many entries are due. `Replica::replicate_to` in `replication/flow.rs` sends them in batches.
+/// A follower is owed the leader's entries from its nextIndex on. Returns how many entries are due.
+/// `Replica::replicate_to` in `replication/flow.rs` sends them in batches.
 pub(super) fn entries_to_send(last_index: Index, next_index: Index) -> Option<u64> {
     (last_index >= next_index).then(|| last_index.next().number() - next_index.number())
 }
 
-/// "If successful: update nextIndex and matchIndex for follower" (§5.3). Returns the new `matchIndex`, unless a later
-/// reply has overtaken this one. `Progress::accepted` in `replication/progress.rs` carries it out, and keeps
-/// `nextIndex` above `matchIndex`.
+/// A follower that accepts entries shows how far its log matches the leader's (§5.3). Returns the new `matchIndex`,
+/// unless a later reply has overtaken this one. `Progress::accepted` in `replication/progress.rs` carries it out, and
+/// keeps `nextIndex` above `matchIndex`.
 pub(super) fn match_index_after_success(match_index: Index, confirmed: Index) -> Option<Index> {
     (confirmed > match_index).then_some(confirmed)
 }
 
-/// "If `AppendEntries` fails because of log inconsistency: decrement nextIndex and retry" (§5.3). Returns the
+/// After a failed consistency check, the leader tries again with a nextIndex that is one lower (§5.3). Returns the
 /// `prevLogIndex` of the retry. `Replica::rejected` in `replication.rs` carries it out.
 /// By default, a leader skips a whole term instead, as the end of §5.3 suggests (`Algorithm::fast_backtracking`).
 pub(super) const fn prev_index_after_failure(prev_index: Index) -> Index {
@@ -267,8 +265,8 @@ pub(super) enum Count {
     Committed(Index),
 }
 
-/// "If there exists an N such that N > commitIndex, a majority of `matchIndex[i]` ≥ N, and `log[N].term` == currentTerm:
-/// set commitIndex = N" (§5.3, §5.4). `Replica::advance_commit_index` in `replication/commit.rs` carries it out.
+/// The leader raises commitIndex to the highest index N that the matchIndex of a majority has reached, but only if
+/// entry N is of currentTerm (§5.3, §5.4). `Replica::advance_commit_index` in `replication/commit.rs` carries it out.
 pub(super) fn count_copies<P: Payload>(
     current_term: Term,
     log: &Log<P>,

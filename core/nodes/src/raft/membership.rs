@@ -33,7 +33,7 @@ use crate::sorting::SharedSort;
 use crate::time::Time;
 
 /// How many rounds newcomers get to catch up, each to store what the leader had when it began
-/// (dissertation §4.2.1: "a fixed number of rounds (such as 10)").
+/// (dissertation §4.2.1, which suggests this number).
 const ROUNDS: u32 = 10;
 
 /// For how many election timeouts a newcomer may make no progress, and so hold up every other change. Figure 4.1 of the
@@ -218,9 +218,8 @@ impl<P: Payload> Replica<P> {
         Some(last_sign.map_or(staged.began, |sign| sign.max(staged.began)))
     }
 
-    /// "The replication of entries to the new server is split into rounds … The algorithm waits a
-    /// fixed number of rounds (such as 10). If the last round lasts less than an election timeout, then
-    /// the leader adds the new server to the cluster" (dissertation §4.2.1).
+    /// A newcomer catches up in rounds, each of which copies what the leader had at its start. A round that is shorter
+    /// than an election timeout shows that the newcomer can keep pace, so it gets its vote (dissertation §4.2.1).
     fn promote_newcomers(&mut self, turn: &mut Turn<'_, P>) {
         let Some(staged) = &self.configurations.staged else {
             return;
@@ -302,8 +301,8 @@ impl<P: Payload> Replica<P> {
         }
     }
 
-    /// "Once C-old,new has been committed … it is now safe for the leader to create a log entry
-    /// describing C-new" (Raft §6).
+    /// After the commit of C-old,new, the old voters can no longer decide alone. So the leader may go on to C-new (Raft
+    /// §6).
     fn leave_joint_by_itself(&mut self, now: Time, out: &mut Vec<Output<P>>) {
         if self.configurations.latest.leaves_by_itself() && self.may_append_configuration().is_ok()
         {
@@ -312,9 +311,9 @@ impl<P: Payload> Replica<P> {
         }
     }
 
-    /// "The leader steps down (returns to follower state) once it has committed the C-new log
-    /// entry" that leaves it out (Raft §6). Not before: in a joint configuration nobody else might
-    /// come to propose its end (cockroach #105578).
+    /// A leader that C-new leaves out stays in office until C-new is committed, and then becomes a follower (Raft §6).
+    /// If it left during the joint configuration, no other server might ever propose the end of the change (cockroach
+    /// #105578).
     fn step_down_when_removed(&mut self, out: &mut Vec<Output<P>>) {
         let is_settled = self.commit_index >= self.configurations.latest_at;
         if !self.settings.step_down_on_removal
@@ -359,9 +358,8 @@ impl<P: Payload> Replica<P> {
         self.replicate(now, out);
     }
 
-    /// "A server always uses the latest configuration in its log, regardless of whether the entry
-    /// is committed" (Raft §6). Asked whenever the log has grown or was cut, and when more of it is
-    /// committed.
+    /// A configuration counts from the moment at which it is in the log, and does not wait for its commit (Raft §6). So
+    /// this runs whenever the log has grown or was cut, and when more of it is committed.
     pub(super) fn follow_configurations(&mut self, out: &mut Vec<Output<P>>) {
         let through = if self.rules.configuration_at_append {
             self.log.last_index()
@@ -451,10 +449,9 @@ impl<P: Payload> Replica<P> {
         }
     }
 
-    /// Whether this server may stand for election: a learner may not, nor one that knows of no
-    /// cluster or has left it. But "a server that is not part of its own latest configuration
-    /// should still start new elections, as it might still be needed until the C-new entry is
-    /// committed" (dissertation §4.2.2): its log may be the only one that is up-to-date enough.
+    /// Whether this server may stand for election. A learner may not, nor a server that knows of no cluster or has left
+    /// it. A server that an uncommitted C-new removes still may, because its log may be the only one that can win
+    /// (dissertation §4.2.2).
     pub(super) fn may_stand(&self) -> bool {
         let before = || self.configuration_in_force(self.configurations.latest_at.prev());
         self.configurations.latest.is_voter(self.id)

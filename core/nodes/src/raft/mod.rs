@@ -401,9 +401,8 @@ impl<P: Payload> Replica<P> {
         out.push(Output::Persist { token, write });
     }
 
-    /// Sends a message that relies on what the write `awaited` makes durable: at once, or when
-    /// the disk has confirmed it ("updated on stable storage before responding to RPCs",
-    /// Figure 2).
+    /// Sends a message that relies on the write `awaited`, as soon as the disk has confirmed that write. Otherwise, a
+    /// crash could undo what the message promises (Figure 2, State).
     fn send_when_durable(
         &mut self,
         awaited: Option<Token>,

@@ -266,8 +266,8 @@ impl<P: Payload> Replica<P> {
         }
     }
 
-    /// "If the leader has not yet marked an entry from its current term committed, it waits until
-    /// it has done so" (dissertation §6.4, step 1); then it notes its commit index (step 2).
+    /// A new leader knows how far the log is committed only after its own first commit, so reads wait for that
+    /// (dissertation §6.4, step 1). The leader then notes its commit index (step 2).
     fn note_questions(&mut self, turn: &mut Turn<'_, P>) {
         let index = self.commit_index;
         let term = self.hard.term;
@@ -358,9 +358,8 @@ impl<P: Payload> Replica<P> {
         }
     }
 
-    /// "The leader waits for its state machine to advance at least as far as the readIndex"
-    /// (dissertation §6.4, step 4), and so does any other server: what it has committed it applies
-    /// before it reads.
+    /// A read is answered only from a state that includes its readIndex (dissertation §6.4, step 4). That holds at
+    /// every server, because a server applies what it has committed before it reads.
     fn release_reads(&mut self, out: &mut Vec<Output<P>>) {
         let commit = self.commit_index;
         let through = if self.rules.read_waits_for_apply {

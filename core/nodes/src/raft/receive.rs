@@ -96,7 +96,7 @@ impl<P: Payload> Replica<P> {
         is_stale
     }
 
-    /// Notes the first step of every receiver implementation: "Reply false if term < currentTerm".
+    /// Notes the first step of every receiver implementation, which rejects a term below currentTerm.
     pub(super) fn note_stale_request(&mut self, is_stale: bool, theirs: Term) -> bool {
         let mine = self.hard.term;
         self.notes.check(is_stale, || Check::OlderTerm {

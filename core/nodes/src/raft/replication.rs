@@ -110,8 +110,7 @@ impl<P: Payload> Replica<P> {
         }
     }
 
-    /// "Leaders send periodic heartbeats (`AppendEntries` RPCs that carry no log entries) to all
-    /// followers in order to maintain their authority" (Raft §5.2).
+    /// Heartbeats tell the followers that their leader is alive, so that none of them stands for election (Raft §5.2).
     pub(super) fn send_heartbeats(&mut self, turn: &mut Turn<'_, P>) {
         self.notes.step(|| Check::SendHeartbeats);
         self.begin_round(turn.now);
@@ -266,7 +265,7 @@ impl<P: Payload> Replica<P> {
         }
     }
 
-    /// "If successful: update nextIndex and matchIndex for follower" (Figure 2, Leaders).
+    /// A follower has accepted entries, so its matchIndex and nextIndex move on (Figure 2, Leaders).
     pub(super) fn accepted(
         &mut self,
         from: ServerId,
@@ -312,8 +311,8 @@ impl<P: Payload> Replica<P> {
         }
     }
 
-    /// "If `AppendEntries` fails because of log inconsistency: decrement nextIndex and retry"
-    /// (Figure 2, Leaders).
+    /// A follower's consistency check has failed, so the leader tries again further back in the log (Figure 2,
+    /// Leaders).
     fn rejected(
         &mut self,
         position: usize,

@@ -31,7 +31,7 @@ impl Rules {
 rules! {
     /// Only a candidate whose log holds every committed entry can win.
     up_to_date_vote UP_TO_DATE_VOTE
-    "a voter denies its vote if its own log is more up-to-date than the candidate's",
+    "a candidate gets no vote from a server whose log is more up-to-date",
     "Raft §5.4.1";
 
     /// Two quorums without a common server know nothing of each other's decisions.

@@ -93,10 +93,8 @@ pub enum CompactError {
 }
 
 impl<P: Payload> Replica<P> {
-    /// Takes `image`, the state after the entry `applied`, for a snapshot, and drops the entries
-    /// that nobody should need any more: "once a server completes writing a snapshot, it may
-    /// delete all log entries up through the last included index" (Raft §7). Where the snapshot
-    /// ends is where [`Replica::snapshot`] says afterwards.
+    /// Takes `image`, the state after the entry `applied`, for a snapshot. The snapshot stands for all entries up to
+    /// its end, so the log may drop them (Raft §7). Afterwards, [`Replica::snapshot`] says where it ends.
     pub fn compact(
         &mut self,
         applied: Index,
@@ -154,9 +152,8 @@ impl<P: Payload> Replica<P> {
         needed.min().unwrap_or(dropped)
     }
 
-    /// What the entries up to `index` said of the configuration, before they leave the log: "the
-    /// snapshot must also include the latest configuration in the log as of last included index"
-    /// (Raft §7).
+    /// The configuration that is in force at `index`. Its entry is about to leave the log, so the snapshot has to keep
+    /// it (Raft §7).
     fn configuration_to_keep(&self, index: Index) -> Configuration {
         if self.rules.snapshot_carries_configuration {
             self.configuration_at(index).clone()

@@ -103,8 +103,7 @@ pub(super) fn judge_epoch_ack(promise: Option<History>, mine: History) -> EpochA
 
 // Phase 2, synchronisation
 //
-// A learner acknowledges NEWLEADER once its disk has the history. With a quorum of these, `Replica::establish` in
-// `synchronisation.rs` ends the phase.
+// A learner decides nothing here: it saves what the leader sends, and then acknowledges NEWLEADER.
 
 /// Where a learner's history ends, and so what the leader sends it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -139,6 +138,16 @@ pub(super) fn sync_case(learner: Zxid, leader: Zxid, (min, max): (Zxid, Zxid)) -
     } else {
         SyncCase::Unknown
     }
+}
+
+/// The leader's history is committed once a quorum has acknowledged NEWLEADER (`Leader.waitForNewLeaderAck`). During a
+/// reconfiguration, that takes a quorum of each configuration. `Replica::establish` in `synchronisation.rs` then ends the
+/// phase.
+pub(super) fn is_established(
+    configurations: &[Arc<Configuration>],
+    acknowledged: &BTreeSet<ServerId>,
+) -> bool {
+    are_quorums(configurations, acknowledged)
 }
 
 // Phase 3, broadcast

@@ -12,7 +12,7 @@ use super::io::{Output, Timer, Turn};
 use super::log::durable::Write;
 use super::log::{Entry, Payload};
 use super::message::{Message, ToLearner};
-use super::reconfiguration::are_quorums;
+use super::phases;
 use super::role::{HandlerStage, LeaderStage, Leading, SyncMode};
 use super::synchronisation::choice::{Choice, LearnerHistory, choose_sync};
 use super::{Check, Replica};
@@ -190,7 +190,7 @@ impl<T: Payload> Replica<T> {
             by,
             synced: synced.iter().copied().collect(),
         });
-        let is_quorum = are_quorums(&self.needed_quorums(), &synced);
+        let is_quorum = phases::is_established(&self.needed_quorums(), &synced);
         if self.notes.check(is_quorum, || Check::SyncQuorum { synced }) {
             self.establish(turn);
         }

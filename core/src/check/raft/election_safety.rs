@@ -19,7 +19,7 @@ impl Invariant for ElectionSafety {
         name: "election_safety",
         title: "Election safety",
         rule: Rule {
-            text: "at most one leader can be elected in a given term",
+            text: "no term has two leaders",
             source: "Raft §5.2, Figure 3",
         },
     };

@@ -13,7 +13,7 @@ impl Invariant for LeaderAppendOnly {
         name: "leader_append_only",
         title: "Leader append-only",
         rule: Rule {
-            text: "a leader never overwrites or deletes entries in its log; it only appends new entries",
+            text: "while a server leads, its log only grows, and no entry in it changes",
             source: "Raft §5.3, Figure 3",
         },
     };

@@ -19,7 +19,7 @@ impl Invariant for LeaderCompleteness {
         name: "leader_completeness",
         title: "Leader completeness",
         rule: Rule {
-            text: "if a log entry is committed in a given term, then that entry will be present in the logs of the leaders for all higher-numbered terms",
+            text: "every leader has all entries that were committed in earlier terms",
             source: "Raft §5.4, Figure 3",
         },
     };

@@ -18,7 +18,7 @@ impl Invariant for LogMatching {
         name: "log_matching",
         title: "Log matching",
         rule: Rule {
-            text: "if two logs contain an entry with the same index and term, then the logs are identical in all entries up through that index",
+            text: "two logs that have the same term at an index agree from their start to that index",
             source: "Raft §5.3, Figure 3",
         },
     };

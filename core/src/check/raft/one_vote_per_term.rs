@@ -25,7 +25,7 @@ impl Invariant for OneVotePerTerm {
         name: "one_vote_per_term",
         title: "One vote a term",
         rule: Rule {
-            text: "a server votes for at most one candidate in a given term, and its term only rises, crashes included",
+            text: "a server has one vote in each term, and its term only rises, crashes included",
             source: "Raft §5.1, §5.2, Figure 2",
         },
     };

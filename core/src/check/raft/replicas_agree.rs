@@ -19,7 +19,7 @@ impl Invariant for ReplicasAgree {
         name: "replicas_agree",
         title: "Replicas agree",
         rule: Rule {
-            text: "the state machines are deterministic, so each computes the same state from the same log",
+            text: "servers that have applied the same entries are in the same state",
             source: "Raft §2",
         },
     };

@@ -14,7 +14,7 @@ impl Invariant for StateMachineSafety {
         name: "state_machine_safety",
         title: "State machine safety",
         rule: Rule {
-            text: "if a server has applied a log entry at a given index, no other server will ever apply a different one for that index",
+            text: "all servers apply the same entry at each index",
             source: "Raft §5.4.3, Figure 3",
         },
     };

@@ -16,7 +16,7 @@ impl Invariant for EphemeralOwners {
         name: "ephemeral_owners",
         title: "Ephemeral owners",
         rule: Rule {
-            text: "an ephemeral znode exists as long as the session that created it is open",
+            text: "no ephemeral znode outlives its session",
             source: "ZooKeeper, Ephemeral Nodes",
         },
     };

@@ -14,7 +14,7 @@ impl Invariant for Agreement {
         name: "agreement",
         title: "Agreement",
         rule: Rule {
-            text: "if two processes each deliver a transaction, one of them delivers the other's, and under its zxid nobody delivers another",
+            text: "of two servers that deliver transactions, one also delivers the other's, and no zxid names two transactions",
             source: "Zab §3; Zab.tla, ZkV3_7_0.tla: Agreement",
         },
     };

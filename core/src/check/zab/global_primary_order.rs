@@ -32,7 +32,7 @@ impl Invariant for GlobalPrimaryOrder {
         name: "global_primary_order",
         title: "Global primary order",
         rule: Rule {
-            text: "a process that delivers transactions of two primaries delivers those of the earlier epoch first",
+            text: "servers deliver the transactions of an earlier epoch before those of a later one",
             source: "Zab §3; Zab.tla, ZkV3_7_0.tla: GlobalPrimaryOrder",
         },
     };

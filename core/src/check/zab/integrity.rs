@@ -14,7 +14,7 @@ impl Invariant for Integrity {
         name: "integrity",
         title: "Integrity",
         rule: Rule {
-            text: "if some process delivers a transaction, then some process has broadcast it",
+            text: "a server delivers only transactions that a leader has broadcast",
             source: "Zab §3; Zab.tla, ZkV3_7_0.tla: Integrity",
         },
     };

@@ -14,7 +14,7 @@ impl Invariant for LocalPrimaryOrder {
         name: "local_primary_order",
         title: "Local primary order",
         rule: Rule {
-            text: "if a primary broadcasts one transaction before another, any process that delivers the later one has delivered the earlier one before it",
+            text: "servers deliver a primary's transactions in the order of their broadcast, and skip none",
             source: "Zab §3; Zab.tla, ZkV3_7_0.tla: LocalPrimaryOrder",
         },
     };

@@ -16,7 +16,7 @@ impl Invariant for TotalOrder {
         name: "total_order",
         title: "Total order",
         rule: Rule {
-            text: "if some process delivers one transaction before another, then any process that delivers the later one has delivered the earlier one before it",
+            text: "all servers deliver transactions in one order, and none skips a transaction",
             source: "Zab §3; Zab.tla, ZkV3_7_0.tla: TotalOrder",
         },
     };

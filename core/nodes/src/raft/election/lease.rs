@@ -122,8 +122,8 @@ impl<P: Payload> Replica<P> {
         self.reset_election_timer(turn);
     }
 
-    /// "A leader in Raft steps down if an election timeout elapses without a successful round of
-    /// heartbeats to a majority of its cluster" (dissertation §6.2). Whether it did.
+    /// A leader that no majority has answered for an election timeout gives up, so that its clients look for another
+    /// (dissertation §6.2). Returns whether it has stepped down.
     pub(in crate::raft) fn steps_down_without_quorum(&mut self, turn: &mut Turn<'_, P>) -> bool {
         let (least, _) = self.settings.election_timeout;
         let Standing::Leader { rounds, .. } = &self.standing else {

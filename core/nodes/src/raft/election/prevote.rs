@@ -108,8 +108,8 @@ impl<P: Payload> Replica<P> {
         self.send_when_durable(awaited, to, reply, turn.out);
     }
 
-    /// Voters grant a strict pre-vote only if they "have not received heartbeats from a valid leader for at least a
-    /// baseline election timeout" (dissertation §9.6).
+    /// A voter refuses a strict pre-vote while it has heard its leader within the shortest election timeout
+    /// (dissertation §9.6).
     fn refuses_for_leader(&mut self, now: Time) -> Option<VoteRefusal> {
         let refuses = self.settings.pre_vote == PreVote::Strict && self.hears_leader(now);
         self.notes

@@ -125,8 +125,8 @@ impl<P: Payload> Replica<P> {
         Ok(())
     }
 
-    /// "If leadership transfer does not complete after about an election timeout, the prior leader
-    /// aborts the transfer and resumes accepting client requests" (dissertation §3.10).
+    /// The target may have failed, and the leader takes no writes meanwhile. So the leader waits only about one
+    /// election timeout, and then goes on leading (dissertation §3.10).
     fn transfer_timeout(&self) -> Duration {
         self.settings.election_timeout.0
     }

@@ -154,8 +154,8 @@ impl Configuration {
         std::iter::once(&*self.voters).chain(self.outgoing.as_deref())
     }
 
-    /// Whether the servers that agree are a majority of each half ("Agreement … requires separate
-    /// majorities from both the old and new configurations", Raft §6).
+    /// Whether the servers that agree are a majority. A joint configuration counts its old and its new voters apart,
+    /// and needs both (Raft §6).
     pub fn is_majority(&self, agrees: impl Fn(ServerId) -> bool) -> bool {
         self.is_quorum(Quorum::Majority, agrees)
     }

@@ -98,7 +98,7 @@ pub enum Cause {
 }
 
 const LATEST: Rule = Rule {
-    text: "a server always uses the latest configuration in its log, committed or not",
+    text: "the newest configuration in a server's log counts, even before it is committed",
     source: "Raft §6",
 };
 const FALL_BACK: Rule = Rule {

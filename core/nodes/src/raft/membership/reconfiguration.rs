@@ -230,17 +230,16 @@ impl<P: Payload> Replica<P> {
         Ok(())
     }
 
-    /// "A leader may not append a new configuration entry until it has committed an entry from its
-    /// current term" (Ongaro, "bug in single-server membership changes", raft-dev, 2015). The dissertation
-    /// lacks this rule. Without it, two leaders can each change the same configuration by one server,
-    /// and the two results need not overlap.
+    /// A new leader first commits an entry of its own term, and only then changes the members (Ongaro, "bug in
+    /// single-server membership changes", raft-dev, 2015). The dissertation lacks this rule. Without it, two leaders
+    /// can each change the same configuration by one server, and the two results need not overlap.
     fn has_settled_its_term(&self) -> bool {
         !self.rules.own_term_commit_before_change
             || self.log.term_at(self.commit_index) == Some(self.hard.term)
     }
 
-    /// "Only one server can be added or removed from the cluster at a time": the next change follows
-    /// when the last is committed (dissertation §4.1).
+    /// Two changes at once could yield majorities that do not overlap, so each change waits for the commit of the one
+    /// before it (dissertation §4.1).
     fn has_settled_its_configuration(&self) -> bool {
         let last = self.log.last_configuration(self.log.last_index());
         let index = last.map_or(self.log.base().index, |(index, _)| index);

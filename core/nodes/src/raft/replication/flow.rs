@@ -23,8 +23,7 @@ struct Batch<P> {
 }
 
 impl<P: Payload> Replica<P> {
-    /// "If last log index ≥ nextIndex for a follower: send `AppendEntries` RPC with log entries
-    /// starting at nextIndex" (Figure 2, Leaders).
+    /// Sends a follower the entries from its nextIndex on, if the log has any (Figure 2, Leaders).
     pub(super) fn replicate_to(&mut self, position: usize, now: Time, out: &mut Vec<Output<P>>) {
         if self.needs_snapshot(position) {
             return self.begin_snapshot(position, now, out);

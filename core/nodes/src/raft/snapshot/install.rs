@@ -74,8 +74,7 @@ impl<P: Payload> Replica<P> {
             .is_some_and(|progress| progress.needs_snapshot(base))
     }
 
-    /// "The leader must occasionally send snapshots to followers that lag behind. This happens
-    /// when the leader has already discarded the next log entry that it needs to send" (Raft §7).
+    /// A follower needs an entry that the leader's log has dropped, so it gets the snapshot instead (Raft §7).
     pub(in crate::raft) fn begin_snapshot(
         &mut self,
         position: usize,
@@ -415,17 +414,16 @@ impl<P: Payload> Replica<P> {
         }
     }
 
-    /// "If existing log entry has same index and term as snapshot's last included entry, retain
-    /// log entries following it and reply" (Figure 13): the state will get there by itself, since
-    /// what a snapshot stands for is committed.
+    /// The log has the entry at which the snapshot ends, so the later entries stay (Figure 13). The state will get
+    /// there by itself, since what a snapshot stands for is committed.
     fn keep_log_of(&mut self, from: ServerId, snapshot: &Snapshot<P>, out: &mut Vec<Output<P>>) {
         let last = snapshot.last;
         let fact = SnapshotFact::NotNeeded { from, last };
         self.commit(last.index, fact.into(), out);
     }
 
-    /// "Discard the entire log; reset state machine using snapshot contents (and load snapshot's
-    /// cluster configuration)" (Figure 13).
+    /// The log does not fit the snapshot, so the snapshot replaces the log, the state and the configuration (Figure
+    /// 13).
     fn install(
         &mut self,
         from: ServerId,

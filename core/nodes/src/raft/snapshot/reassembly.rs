@@ -1,6 +1,6 @@
 //! Chunks that reach a follower before an earlier chunk of the same snapshot.
 //!
-//! Figure 13 writes each chunk "at given offset". Here an early chunk waits in memory, so the disk
+//! In Figure 13, a chunk goes straight to its place in the file. Here an early chunk waits in memory, so the disk
 //! always holds a prefix of the snapshot.
 
 use crate::raft::log::position::LogPosition;

@@ -21,7 +21,8 @@ fn change(bench: &mut Bench, voters: &[u16]) {
     beat(bench, 2);
 }
 
-/// Gotcha 21: async-raft lost its members with the second compaction (dba24036).
+/// A follower takes over the snapshot's configuration (Raft, Figure 13), and falls back to it when a later entry is
+/// deleted.
 #[test]
 fn gotcha_21_the_configuration_survives_two_compactions_a_crash_and_an_install() {
     let mut bench = with_a_spare();
