@@ -95,6 +95,7 @@ impl Host {
         let settings = server::Settings {
             replica: ByProtocol::Zab(zab::Settings::default()),
             tick: TICK,
+            session_timeouts: (TICK * 2, TICK * 20),
             sweep: Duration::from_secs(60),
             superuser: None,
             service_rules: Rules::default(),

@@ -3,7 +3,8 @@
 // Lines of a script's header: `servers="3"` is the line `servers 3`.
 export const HEADER = [
   "protocol", "servers", "seed", "latency", "election-timeout", "heartbeat", "storage", "loss", "duplicate", "reorder",
-  "session-timeout", "tick", "first-timers", "client-latency", "batch", "membership", "catch-up-first",
+  "session-timeout", "tick", "min-session-timeout", "max-session-timeout",
+  "first-timers", "client-latency", "batch", "membership", "catch-up-first",
   "step-down-on-removal", "pre-vote", "check-quorum", "lease-reads", "max-drift",
   "inflight", "inflight-bytes", "uncommitted", "snapshot-every", "snapshot-keep", "snapshot-chunk",
   "observers", "init-limit", "sync-limit", "finalize-wait", "resend", "connect-retry", "connect-attempts",

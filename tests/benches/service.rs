@@ -217,6 +217,7 @@ impl Alone {
         let settings = Settings {
             replica: ByProtocol::Raft(raft::Settings::default()),
             tick: Duration::from_secs(1),
+            session_timeouts: (Duration::from_secs(2), Duration::from_secs(20)),
             sweep: Duration::from_secs(60),
             superuser: None,
             service_rules: quorumscope_core::zookeeper::Rules::default(),

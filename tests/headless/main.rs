@@ -9,6 +9,7 @@ mod field;
 mod figure_2;
 mod fuzz;
 mod scenarios;
+mod session_words;
 mod sessions;
 
 use quorumscope_sample as sample;

@@ -92,7 +92,7 @@ pub(crate) fn session_timeout(settings: &Settings) -> Duration {
     if has_defaults(settings.seed, settings.protocol) {
         settings.session_timeout
     } else {
-        settings.tick * 20
+        settings.session_timeouts().1
     }
 }
 

@@ -77,11 +77,12 @@ fn followers(world: &World, leader: ServerId) -> String {
 
 fn configuration(world: &World, id: ServerId, port: u16) -> String {
     let (tick, zab) = (world.settings().tick.as_millis(), &world.settings().zab);
+    let (least, most) = world.settings().session_timeouts();
     format!(
         "clientPort={port}\ntickTime={tick}\nmaxClientCnxns=0\nminSessionTimeout={}\nmaxSessionTimeout={}\n\
          serverId={}\ninitLimit={}\nsyncLimit={}\n",
-        2 * tick,
-        20 * tick,
+        least.as_millis(),
+        most.as_millis(),
         id.position() + 1,
         zab.init_limit,
         zab.sync_limit,

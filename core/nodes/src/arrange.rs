@@ -1,10 +1,8 @@
 //! Sets up what no input leads to at will, for lessons and tests: a given state, a write without a client, an expiry.
 //! It also opens the notes that a replica or a server keeps of one step. A host needs none of this.
 
-use std::sync::Arc;
-
 use crate::base::interface::interface;
-use crate::client::{self, Client, Handshake, Purpose};
+use crate::client::{self, Client, Handshake};
 use crate::concern::Executions;
 use crate::direct::{Numbered, Refusal};
 use crate::ids::{ServerId, SessionId};
@@ -12,7 +10,6 @@ use crate::notes::Notes;
 use crate::random::Bits;
 use crate::server::{ByProtocol, Clocks, Output, Server, ZabTxn};
 use crate::time::Time;
-use crate::zookeeper::Request;
 use crate::{raft, zab};
 
 interface! {
@@ -37,10 +34,8 @@ interface! {
 }
 
 interface! {
-    /// Lets a client remove a watch by itself, walk a subtree, or stand in for a program outside.
+    /// Lets a client stand in for a program outside.
     trait ArrangeClient for Client {
-        fn note_local_removal(self: &mut Self, request: Request);
-        fn begin_walk(self: &mut Self, root: Arc<str>, purpose: Purpose, after: u64);
         fn connect_program(self: &mut Self, now: Time, server: ServerId, handshake: Handshake, out: &mut Vec<client::Output>);
         fn disconnect_program(self: &mut Self, now: Time, out: &mut Vec<client::Output>);
     }

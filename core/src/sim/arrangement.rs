@@ -66,10 +66,7 @@ impl Arrangement {
             }
             Self::Lie { server, lie } => format!("from now on, {server} {}", lie.deed()),
             Self::ZnodeCopied { server, path } => {
-                format!(
-                    "{server} copies {} into its snapshot",
-                    path.escape_default()
-                )
+                format!("{server} copies {} into its snapshot", path.escape_debug())
             }
             Self::NothingDropped(filter) => {
                 format!("no {filter} is on its way, so nothing is dropped")

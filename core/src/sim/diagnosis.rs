@@ -65,11 +65,11 @@ pub(super) enum Finding {
     Withdrawn(Duration),
     /// A client's handshake has met a cut link while the timeout of its session runs.
     Unreachable(ServerId),
-    /// A new session has another timeout than its client has asked for, because of a limit of so many ticks.
+    /// A new session has another timeout than its client has asked for, because of a limit. A default limit has so many ticks.
     OtherTimeout {
         asked: Duration,
         granted: Duration,
-        ticks: u64,
+        ticks: Option<u64>,
     },
     /// A client cannot open a connection, because the link from the server to the client is cut.
     OneWay { client: ClientId, server: ServerId },
@@ -198,7 +198,7 @@ impl Explain for Diagnosis {
                 count,
             } => {
                 let watches = match count {
-                    1 => format!("its watch on {}", path.escape_default()),
+                    1 => format!("its watch on {}", path.escape_debug()),
                     _ => format!("its {count} watches"),
                 };
                 match change {
@@ -245,10 +245,13 @@ impl Explain for Diagnosis {
             Finding::Discarded(_) => "the snapshot replaces its log, and a later leader has committed other entries".into(),
             Finding::Stalled { message, is_way_back: true, .. } => needs_both_directions(message.to, message.from),
             Finding::Stalled { message, why, .. } => why.reason(message.from, message.to),
-            Finding::OtherTimeout { asked, granted, ticks } if granted < asked => {
-                format!("a server grants at most {ticks} ticks")
+            Finding::OtherTimeout { asked, granted, ticks } => {
+                let (limit, end) = if granted < asked { ("most", "max") } else { ("least", "min") };
+                match ticks {
+                    Some(ticks) => format!("a server grants at {limit} {ticks} ticks"),
+                    None => format!("that is the servers' {end}-session-timeout"),
+                }
             }
-            Finding::OtherTimeout { ticks, .. } => format!("a server grants at least {ticks} ticks"),
             Finding::OneWay { client, server } => needs_both_directions(server.into(), client.into()),
             Finding::Withdrawn(waited) => {
                 format!("a write has waited {} ms for its full disk, and a real server would have exited", waited.as_millis())

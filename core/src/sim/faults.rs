@@ -103,7 +103,9 @@ pub enum Impossible {
     OtherLeader(ServerId),
     #[error("{0} cannot take a request: it does not lead, and it knows no leader")]
     UnknownLeader(ServerId),
-    #[error("{0} cannot take a request: it is elected, but has not established its epoch yet")]
+    #[error(
+        "{0} cannot take a request: it is the next leader, but has not established its epoch yet"
+    )]
     EpochNotEstablished(ServerId),
     #[error("{0} cannot take a request: it is handing its leadership over")]
     Transferring(ServerId),

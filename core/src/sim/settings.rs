@@ -13,7 +13,7 @@ use crate::machine::{Durable, Protocol};
 use crate::server::{self, ByProtocol};
 use crate::spec::{Ability, Replication, ServiceSettings};
 use crate::time::{Duration, Time};
-use crate::zookeeper::{self, Ensemble, Members, Service};
+use crate::zookeeper::{self, Ensemble, LEAST_TICKS, MOST_TICKS, Members, Service};
 use crate::{raft, zab};
 
 /// The most servers an ensemble may have.
@@ -40,6 +40,10 @@ defaults! {
         pub snapshot_chunk: u64 = raft::Settings::default().snapshot_chunk,
         /// The unit of session timeouts.
         pub tick: Duration = Duration::from_millis(100),
+        /// The shortest session timeout that servers grant. Zero stands for 2 ticks.
+        pub min_session_timeout: Duration = Duration::ZERO,
+        /// The longest session timeout that servers grant. Zero stands for 20 ticks.
+        pub max_session_timeout: Duration = Duration::ZERO,
         /// How often the leader looks for containers and znodes that nothing keeps any more.
         pub sweep: Duration = Duration::from_secs(3),
         /// The credential of the one who is above all access control lists.
@@ -142,6 +146,12 @@ pub enum SettingsError {
         /// The part of the lease that a master counts on.
         limit: Duration,
     },
+    /// No session timeout lies between the two bounds (`QuorumPeerConfig.parseProperties`).
+    #[error(
+        "the shortest session timeout, {0}, is above the longest, {1}. Change `min-session-timeout` or \
+         `max-session-timeout`"
+    )]
+    SessionTimeouts(Duration, Duration),
     /// Not with these members.
     #[error(transparent)]
     Members(#[from] zab::ConfigurationError),
@@ -190,6 +200,10 @@ impl Settings {
         {
             return Err(SettingsError::Servers { system });
         }
+        let (least, most) = self.session_timeouts();
+        if least > most {
+            return Err(SettingsError::SessionTimeouts(least, most));
+        }
         match self.protocol.spec().replication {
             // Multi-Paxos shares Raft's timers.
             _ if self.protocol.has(Ability::Campaigns) => {
@@ -214,6 +228,21 @@ impl Settings {
             _ => {}
         }
         Ok(())
+    }
+
+    /// The shortest and the longest session timeout that servers grant.
+    pub fn session_timeouts(&self) -> (Duration, Duration) {
+        let bound = |set: Duration, ticks| {
+            if set == Duration::ZERO {
+                self.tick * ticks
+            } else {
+                set
+            }
+        };
+        (
+            bound(self.min_session_timeout, LEAST_TICKS),
+            bound(self.max_session_timeout, MOST_TICKS),
+        )
     }
 
     /// Under Raft: the election timeout, if several servers share it without a range to draw from.
@@ -272,6 +301,7 @@ impl Settings {
                 server::Start::Zab(_) => ByProtocol::Zab(self.zab_settings()),
             },
             tick: self.tick,
+            session_timeouts: self.session_timeouts(),
             sweep: self.sweep,
             superuser: self.superuser,
             service_rules: self.service_rules,

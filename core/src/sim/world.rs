@@ -53,6 +53,10 @@ pub(crate) struct Past {
     pub(super) expired: Vec<crate::ids::SessionId>,
     /// The latest sessions that owned a znode when a leader found them silent, each with its znodes if they are few.
     pub(crate) silent_owners: std::collections::VecDeque<(crate::ids::SessionId, Arc<[Arc<str>]>)>,
+    /// The latest sessions that clients have left behind when they were started again.
+    pub(super) former_sessions: Vec<(crate::ids::SessionId, ClientId)>,
+    /// Under Zab: the latest prospective leader, if a reconfiguration has named it without an election.
+    pub(crate) named_leader: Option<ServerId>,
     /// A server that has skipped a client's write, with the numbers of that write and of the write that it applied instead.
     pub(crate) skipped_write: Option<(ServerId, i32, i32)>,
     /// The event of the latest request, and its server before each compaction in that event. A request completes several
@@ -605,6 +609,11 @@ impl World {
     fn take_fact(&mut self, id: ServerId, fact: machine::Fact) {
         self.note_stale(&fact);
         self.note_expiry(id, &fact);
+        let expiries = if cfg!(feature = "zab") {
+            self.note_new_leader(id, &fact)
+        } else {
+            Vec::new()
+        };
         self.past.commit = self
             .past
             .commit
@@ -637,6 +646,10 @@ impl World {
             self.decide_direct_writes(id, &fact);
         }
         self.record(Some(id.into()), fact);
+        for session in expiries {
+            let expiry = crate::server::ServerFact::SessionExpired { session };
+            self.take_fact(id, machine::Fact::Server(expiry));
+        }
     }
 
     fn set_server_timer(&mut self, id: ServerId, timer: Timer, local: Time) {

@@ -13,6 +13,26 @@ use super::survey::Survey;
 /// A script, and what the state line says at its end.
 const CASES: &[(&str, &str)] = &[
     (
+        "servers 3; timeout S1; client A create /a ephemeral; until client A idle; client A kill; cut S1 -> S3; cut S2 -> S3; wait 3s",
+        "S3 hears no other server, so it keeps standing for election and deposes each leader. Each election restarts the sessions' timers.",
+    ),
+    (
+        "servers 3; timeout S1; client A create /a ephemeral; until client A idle; client A kill; cut S1 -> S3",
+        "A was killed. Its session expires once a leader stays in office for a whole session timeout. Then /a is deleted.",
+    ),
+    (
+        "servers 3; until leader; client A create /a ephemeral; until client A idle; client A kill; client A open; wait 200ms",
+        "A's old session still owns /a, which is deleted when that session expires.",
+    ),
+    (
+        "protocol zab; servers 3; until leader; client A create /a; until client A idle and caught up; crash S1; crash S2; crash S3; wipe S1; wipe S2; wipe S3; restart all; until leader; wait 500ms",
+        "A has seen zxid 0x100000002, but no running server has more than 0x100000000.",
+    ),
+    (
+        "protocol zab; servers 3; wait 500ms; reconfigure S1 S2; until message FOLLOWERINFO; wait 30ms",
+        " is the named successor. Before it leads",
+    ),
+    (
         "servers 3; set snapshot-every 2; set snapshot-keep 0; set snapshot-chunk 300; timeout S1; wait 200ms; crash S3; request S1; wait 99ms; request S1; wait 99ms; request S1; wait 99ms; request S1; wait 200ms; restart S3; disk S3 1s; wait 400ms",
         "S3 catches up with S1: it gets a snapshot",
     ),
@@ -337,7 +357,7 @@ const TRAPS: &[(&str, &str, &str)] = &[
     ),
     (
         "protocol zab; servers 3; until S3 leader; add S4; wait 500ms; link S3 S4 latency 2ms; request S3; reconfigure S1 S2 S3 S4; wait 15ms; expect not znode /x",
-        "So far, only S3 has.",
+        "So far, S3 counts only itself.",
         "S3 and S4 have",
     ),
     (
@@ -362,7 +382,7 @@ const TRAPS: &[(&str, &str, &str)] = &[
     ),
     (
         "protocol raft; servers 5; timeout S5; until S5 committed 1; client A open S5 timeout 2s; until client A connected; disk S1 100ms; disk S2 3s; disk S3 3s; disk S4 3s; create /a; wait 500ms",
-        "So far, S1 and S5 have. The disks of S2, S3 and S4 take 3000 ms.",
+        " counts S1 and S5. The disks of S2, S3 and S4 take 3000 ms.",
         "100 ms",
     ),
     (
@@ -467,7 +487,7 @@ const TRAPS: &[(&str, &str, &str)] = &[
     ),
     (
         "servers 3; timeout S1; until S1 committed 1; client A open S1 timeout 2s; until client A connected and caught up; create /x; until S1 log 3; link S1 -> S2 latency 2s; link S1 -> S3 latency 2s",
-        "So far, only S1 has.",
+        "So far, S1 counts only itself.",
         "2000 ms",
     ),
     (

@@ -2,8 +2,9 @@
 
 use quorumscope_core::client::recipes::Progress;
 use quorumscope_core::client::{Client, State};
-use quorumscope_core::ids::{ClientId, ServerId, SessionId};
+use quorumscope_core::ids::{ClientId, ServerId, SessionId, Zxid};
 use quorumscope_core::raft::{Harm, Index};
+use quorumscope_core::server::Server;
 use quorumscope_core::sim::{Body, World};
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::claim::{Cause, Contenders, Hitch, Obstacle, SessionEnd, Silence};
@@ -320,6 +321,43 @@ pub(super) fn expires(
     ensure!(now.after(keep_silent, |copy| {
         copy.within(left.unwrap_or(Duration::from_secs(20)), is_expired)
     }));
+    Ok(())
+}
+
+/// The session expires, or else its leader is deposed.
+pub(super) fn may_expire(now: &Experiment<'_>, id: ClientId, silence: Silence) -> Verdict {
+    ensure!(now.world.settings().protocol.runs_raft());
+    expires(now, id, silence, None)
+}
+
+/// The znodes are ephemeral, and belong to a session that no client has.
+pub(super) fn has_left_behind(now: &Experiment<'_>, id: ClientId, paths: &[String]) -> Verdict {
+    let is_orphan = |server, path: &String| {
+        let znode = (now.world.server(server)).and_then(|own| own.service().tree().get(path));
+        let owner = znode.and_then(|znode| znode.owner().session());
+        owner.is_some_and(|owner| !now.world.clients_by_session().contains_key(&owner))
+    };
+    ensure!(
+        client(now.world, id).connections_opened() > 1,
+        servers(now.world).any(|server| paths.iter().all(|path| is_orphan(server, path)))
+    );
+    Ok(())
+}
+
+/// The client stays out until some server has come as far as the client.
+pub(super) fn is_ahead(now: &Experiment<'_>, id: ClientId, seen: Zxid, held: Zxid) -> Verdict {
+    let latest = |world: &World| {
+        let running = servers(world).filter_map(|id| world.server(id));
+        running.map(Server::last_processed).max()
+    };
+    ensure!(
+        client(now.world, id).last_zxid() == seen,
+        latest(now.world) == Some(held),
+        now.never_before(
+            &|later| client(later, id).state() == State::Connected,
+            &|later| latest(later) >= Some(seen)
+        )
+    );
     Ok(())
 }
 

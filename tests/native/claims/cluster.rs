@@ -257,8 +257,11 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
         }
         Claim::Elected {
             leader: id,
+            is_named,
             has_epoch,
         } => ensure!(
+            // Only a reconfiguration names a leader, and it is a transaction.
+            !is_named || zab(world, id).membership().last_seen.version().counter() > 0,
             now.outline(id).leader == Some(id),
             !world.leads(id),
             has_epoch != (zab(world, id).phase() == Phase::Discovery)
@@ -609,6 +612,19 @@ pub(super) fn check(now: &Experiment<'_>, claim: &Claim) -> Verdict {
             silence,
             within: left,
         } => clients::expires(now, id, silence, left)?,
+        Claim::MayExpire(id, silence) => clients::may_expire(now, id, silence)?,
+        Claim::Disrupts(id, ref cause) => {
+            now.exists(cause)?;
+            let peers = || awake().filter(move |peer| *peer != id);
+            ensure!(peers().all(|peer| now.is_cut(peer, id) || now.loses_all(peer, id)));
+            let term = now.outline(id).term;
+            ensure!(now.eventually(|later| later.outline(id).unwrap().term > term + 1));
+            for leader in leaders(world).filter(|leader| !now.is_cut(id, *leader)) {
+                ensure!(!now.is_awake(leader) || now.eventually(|later| !later.leads(leader)));
+            }
+        }
+        Claim::OldSession(id, ref paths) => clients::has_left_behind(now, id, paths)?,
+        Claim::Ahead(id, seen, held) => clients::is_ahead(now, id, seen, held)?,
         Claim::Ephemerals(id, ref paths) => clients::owns(now, id, paths)?,
         Claim::StaleRead {
             client: id,

@@ -3,10 +3,6 @@
 use quorumscope_core::script::{self, ClientAction, Command, Names, Operation};
 use quorumscope_core::sim::{Settings, World};
 use quorumscope_core::spec::Ability;
-use quorumscope_core::time::Duration;
-
-/// The longest timeout that ZooKeeper grants, in ticks.
-const MAX_TICKS: u64 = 20;
 
 /// The lines that take the place of `line` if that would open a session with the default timeout.
 ///
@@ -28,7 +24,7 @@ pub(crate) fn with_long_timeout(world: &World, line: &str) -> Option<Vec<String>
         return None;
     };
     let open = |server, read_only| {
-        let timeout = Some(Duration::from_micros(MAX_TICKS * settings.tick.as_micros()));
+        let timeout = Some(settings.session_timeouts().1);
         let (client, action) = (
             *client,
             ClientAction::Open {

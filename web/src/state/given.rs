@@ -142,15 +142,17 @@ impl StartingState {
     /// Appends an entry with the term of the one before it. If another log has that entry, its value comes along.
     pub(crate) fn append(&mut self, row: usize) {
         let log = &self.rows[row][self.fields.len()..];
-        let term = log.last().map_or("1", |cell| term_of(cell));
+        let term = log
+            .last()
+            .map_or_else(|| "1".to_owned(), |cell| term_of(cell));
         let mut column = self
             .rows
             .iter()
             .filter_map(|other| other.get(self.rows[row].len()));
         let cell = column
             .find(|cell| term_of(cell) == term)
-            .map_or(term, String::as_str)
-            .to_owned();
+            .cloned()
+            .unwrap_or(term);
         self.rows[row].push(cell);
     }
 
@@ -234,8 +236,15 @@ fn entry_cell(term: u64, assignment: Option<Assignment>) -> String {
 }
 
 /// The term or epoch in the cell of an entry.
-pub(crate) fn term_of(cell: &str) -> &str {
-    cell.split_once(':').map_or(cell, |(term, _)| term)
+pub(crate) fn term_of(cell: &str) -> String {
+    let term = cell.split_once(':').map_or(cell, |(term, _)| term);
+    zxid_of(term).map_or_else(|| term.to_owned(), |zxid| zxid.epoch().to_string())
+}
+
+/// A zxid as ZooKeeper writes it, such as `0x500000001`.
+fn zxid_of(text: &str) -> Option<Zxid> {
+    let number = u64::from_str_radix(text.strip_prefix("0x")?, 16).ok()?;
+    Some(Zxid::of_number(number))
 }
 
 /// The cells of one line. Spaces and brackets only separate, but nothing between two commas or tabs is an empty cell.
@@ -327,8 +336,11 @@ fn misspelling(cell: &str, field: Option<&str>) -> Option<String> {
         Some(_) => ((cell, ""), "a number, or nothing"),
     };
     let is_plain = |sign: &char| sign.is_ascii_alphanumeric() || "=-_.".contains(*sign);
-    let sign = (number.chars().find(|sign| !sign.is_ascii_digit()))
-        .or_else(|| write.chars().find(|sign| !is_plain(sign)))?;
+    let is_zxid = field.is_none() && zxid_of(number).is_some();
+    let sign = (number
+        .chars()
+        .find(|sign| !sign.is_ascii_digit() && !is_zxid))
+    .or_else(|| write.chars().find(|sign| !is_plain(sign)))?;
     Some(format!(
         "the marked cell cannot hold “{sign}”. Type {advice}"
     ))

@@ -59,6 +59,7 @@ pub(crate) fn founding(
     let settings = server::Settings {
         replica,
         tick: TICK,
+        session_timeouts: (TICK * 2, TICK * 20),
         sweep: ms(1_000),
         superuser: None,
         service_rules: rules,

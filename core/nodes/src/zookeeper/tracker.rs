@@ -14,7 +14,7 @@ pub const LEAST_TICKS: u64 = 2;
 /// The longest session timeout, in ticks.
 pub const MOST_TICKS: u64 = 20;
 
-/// The timeout that a session gets when its client asks for `timeout`: between 2 and 20 ticks.
+/// The timeout that a client can expect when it asks for `timeout`. By default, servers grant 2 to 20 ticks.
 pub fn negotiate(timeout: Duration, tick: Duration) -> Duration {
     timeout.clamp(tick * LEAST_TICKS, tick * MOST_TICKS)
 }

@@ -151,7 +151,7 @@ impl WatchEvent {
             EventKind::NodeDataChanged => "its data changed",
             EventKind::NodeChildrenChanged => "its list of children changed",
         };
-        format!("watch on {} fires: {what}", self.path.escape_default())
+        format!("watch on {} fires: {what}", self.path.escape_debug())
     }
 }
 

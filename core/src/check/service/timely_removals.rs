@@ -16,7 +16,7 @@ use crate::server::Server;
 use crate::sim::World;
 use crate::sim::health::{Health, leader_of};
 use crate::time::{Duration, Time};
-use crate::zookeeper::{CreateMode, MOST_TICKS, Request, Response, Session, SessionId};
+use crate::zookeeper::{CreateMode, Request, Response, Session, SessionId};
 
 /// How many ticks lie between two looks at the leader.
 const TICKS_BETWEEN_LOOKS: u64 = 5;
@@ -206,7 +206,7 @@ fn can_be_heard(world: &World, session: SessionId, leader: ServerId) -> bool {
 fn longest_timeout(world: &World, session: &Session) -> Duration {
     let has_program = world.clients().any(|(_, node)| node.process().is_program());
     if has_program || world.past.disturbances.has_shared_session {
-        world.settings().tick * MOST_TICKS
+        world.settings().session_timeouts().1
     } else {
         session.timeout()
     }

@@ -75,7 +75,7 @@ impl Explain for Fact {
         match self {
             Self::Sent(upload) => Some(format!(
                 "it believes that it holds the lock {}",
-                upload.token.lock.escape_default()
+                upload.token.lock.escape_debug()
             )),
             Self::Overwrote(..) => Some("it does not check tokens".into()),
             Self::Refused(upload, refusal) => Some(refusal.reason(upload, "token")),

@@ -25,6 +25,7 @@ const MICROSECOND: Duration = Duration::from_micros(1);
 /// The least period: shorter ones drown a run in events.
 const MILLISECOND: Duration = Duration::from_millis(1);
 const MINUTE: Duration = Duration::from_secs(60);
+const HOUR: Duration = Duration::from_secs(3_600);
 /// The largest batch; more entries than a run can have in flight make no difference.
 const MAX_BATCH: u32 = 10_000;
 /// The most bytes of anything: no message or snapshot of a run is nearly as large.
@@ -150,7 +151,11 @@ settings! {
     SessionTimeout "session-timeout" under Service: Duration(MILLISECOND, MINUTE) in session_timeout,
         "The session timeout that clients ask for";
     Tick "tick" under Service: Duration(MILLISECOND, MINUTE) in tick,
-        "Session timeouts are granted between 2 and 20 ticks";
+        "The unit of time for sessions, whose timeouts are 2 to 20 ticks by default";
+    MinSessionTimeout "min-session-timeout" under Service: Duration(INSTANT, HOUR) in min_session_timeout,
+        "The shortest session timeout that servers grant; 0ms for 2 ticks";
+    MaxSessionTimeout "max-session-timeout" under Service: Duration(INSTANT, HOUR) in max_session_timeout,
+        "The longest session timeout that servers grant; 0ms for 20 ticks";
     FirstTimers "first-timers" under Campaigns: Percent in first_timers_ppm,
         "How much of the first election timers has run down at the start";
     ClientLatency "client-latency" under Clients: Span(MICROSECOND, MINUTE) in client_latency,

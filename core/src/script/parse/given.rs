@@ -7,7 +7,7 @@ use super::expected::Expected;
 use super::problems::GivenProblem;
 use crate::base::word::Word;
 use crate::contract::{Named, gated};
-use crate::ids::ServerId;
+use crate::ids::{ServerId, Zxid};
 use crate::script::ast::value;
 use crate::script::names::Names;
 use crate::sim::Given;
@@ -138,6 +138,7 @@ fn server(c: &mut Cursor<'_>) -> Parsed<Option<ServerId>> {
 /// `1 1 2:x=3`: the entries of a log, or the nodes of a ring. Commas and square brackets are allowed, as in `[1, 1, 2]`.
 fn list(c: &mut Cursor<'_>, given: &mut Given, places: &mut Places) -> Parsed<()> {
     let is_ring = given.kind == Kind::Ring;
+    let is_zab = cfg!(feature = "zab") && given.kind == Kind::Zab;
     let (what, least, most) = if is_ring {
         ("the number of a node", 0, (1 << given.bits()) - 1)
     } else {
@@ -148,7 +149,9 @@ fn list(c: &mut Cursor<'_>, given: &mut Given, places: &mut Places) -> Parsed<()
             Some((number, write)) if !is_ring => (number, Some(write)),
             _ => (text, None),
         };
-        let number = value::count(what, number, least, most)?;
+        let zxid = zxid(number).filter(|_| is_zab);
+        let epoch = zxid.map(|zxid| zxid.epoch().to_string());
+        let number = value::count(what, epoch.as_deref().unwrap_or(number), least, most)?;
         let assignment = write.map_or(Ok(None), assignment::read)?;
         if !is_ring && text.contains([':', '=']) && number.and(assignment).is_none() {
             return Err(GivenProblem::NotAnEntry {
@@ -157,7 +160,7 @@ fn list(c: &mut Cursor<'_>, given: &mut Given, places: &mut Places) -> Parsed<()
             }
             .into());
         }
-        Ok(number.map(|number| (number, assignment)))
+        Ok(number.map(|number| (number, assignment, zxid)))
     };
     let items = |word: &str| {
         let items = word.split([',', '[', ']']).filter(|text| !text.is_empty());
@@ -167,7 +170,17 @@ fn list(c: &mut Cursor<'_>, given: &mut Given, places: &mut Places) -> Parsed<()
         c.position(),
         c.read_with_value(Expected::Count(what), true, items)?,
     ) {
-        for (number, assignment) in items {
+        for (number, assignment, zxid) in items {
+            if let Some(found) = zxid.filter(|_| is_zab) {
+                let earlier = given
+                    .log()
+                    .iter()
+                    .filter(|epoch| u64::from(**epoch) == number);
+                let next = Zxid::new(found.epoch(), earlier.count() as u32 + 1);
+                if found != next {
+                    return c.refuse_at(start, GivenProblem::Counter { found, next }.into());
+                }
+            }
             places.push((Part::Entry(given.log().len()), start));
             let (fits, what, unit) = if is_ring {
                 (given.add_node(number as u16), "a given ring", "nodes")
@@ -185,6 +198,12 @@ fn list(c: &mut Cursor<'_>, given: &mut Given, places: &mut Places) -> Parsed<()
         }
     }
     Ok(())
+}
+
+/// `0x500000001`, as ZooKeeper writes the first transaction of epoch 5.
+fn zxid(text: &str) -> Option<Zxid> {
+    let digits = text.strip_prefix("0x")?;
+    u64::from_str_radix(digits, 16).ok().map(Zxid::of_number)
 }
 
 /// `bits 6 nodes 1 8 14`.

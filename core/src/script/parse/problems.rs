@@ -47,6 +47,13 @@ pub enum GivenProblem {
         "\"{found}\" is not an entry. Write {term} alone, as in 2, or with a key and a value, as in 2:x=3"
     )]
     NotAnEntry { found: String, term: &'static str },
+    #[error(
+        "the transactions of an epoch count up from 1 without gaps, so this one is {next}, not {found}"
+    )]
+    Counter {
+        found: crate::ids::Zxid,
+        next: crate::ids::Zxid,
+    },
     /// No run of the protocol leads to this state. The simulator gives the reason.
     #[error("{0}")]
     Unreachable(String),

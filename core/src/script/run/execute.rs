@@ -173,7 +173,7 @@ pub fn execute(world: &mut World, command: &Command) -> Result<Command, Refused>
             let (path, kind) = (path.as_str().into(), *kind);
             let request = Request::RemoveWatches { path, kind };
             request.validate()?;
-            world.remove_watches_locally(*client, request)?;
+            world.ask_client(*client, Input::RemoveLocally(request))?;
         }
         Command::Program { client, action } => {
             gated!("zab", super::program::execute(world, *client, action)?);
@@ -245,7 +245,7 @@ fn walk(world: &mut World, client: ClientId, path: &str, purpose: Purpose) -> Re
     world.check_ability(Ability::Znodes, "this operation")?;
     let root = path.into();
     purpose.first_request(&root).validate()?;
-    Ok(world.begin_walk(client, root, purpose)?)
+    Ok(world.ask_client(client, Input::Walk(root, purpose))?)
 }
 
 /// A running voter other than the leader, if possible one that follows the leader and reaches it.

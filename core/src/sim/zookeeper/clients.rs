@@ -1,12 +1,9 @@
 //! ZooKeeper's clients in the world: how they start, what they can be asked, and what an onlooker sees of them.
 
-use crate::arrange::ArrangeClient;
 use crate::server::ServerFact;
-use std::sync::Arc;
-
 use std::collections::BTreeMap;
 
-use crate::client::{self, Client, Input, Purpose, State, Timer};
+use crate::client::{self, Client, Input, State, Timer};
 use crate::ids::{ClientId, ConnectionId, Endpoint, ServerId};
 use crate::machine::{ClientInput, ClientProgram};
 use crate::random::Bits;
@@ -16,6 +13,9 @@ use crate::spec::Ability;
 use crate::time::Duration;
 use crate::zookeeper::frame::{Credentials, ToClient};
 use crate::zookeeper::{Request, SessionId, WatchEvent, Xid, negotiate};
+
+/// How many sessions the world remembers that restarted clients have left behind.
+const FORMER_SESSIONS: usize = 32;
 
 /// A client of ZooKeeper's service on its machine, as an onlooker sees it.
 #[derive(Clone, Copy, Debug)]
@@ -215,6 +215,9 @@ impl World {
         self.clients.insert(id, machine);
         if let Some((session, last)) = left {
             self.count_on_from(session, last);
+            let former = &mut self.past.former_sessions;
+            former.push((session, id));
+            former.drain(..former.len().saturating_sub(FORMER_SESSIONS));
         }
         if let Some(session) = session {
             self.count_on(id, session.session);
@@ -327,43 +330,6 @@ impl World {
         self.tell_client(id, input)
     }
 
-    /// Has a client walk through a subtree. A client that has never run is started first.
-    pub(crate) fn begin_walk(
-        &mut self,
-        id: ClientId,
-        root: Arc<str>,
-        purpose: Purpose,
-    ) -> Result<(), Impossible> {
-        let last = self
-            .client(id)
-            .and_then(|it| it.process().operations().next_back());
-        let after = last.map_or(0, |operation| operation.number);
-        self.ask_client(id, purpose.first_request(&root).into())?;
-        if let Some(ClientProgram::Service { client, .. }) =
-            self.clients.get_mut(&id).map(|it| &mut it.program)
-        {
-            client.begin_walk(root, purpose, after);
-        }
-        Ok(())
-    }
-
-    /// Has a client ask to remove watches, which it forgets even if the request fails.
-    pub(crate) fn remove_watches_locally(
-        &mut self,
-        id: ClientId,
-        request: Request,
-    ) -> Result<(), Impossible> {
-        self.ask_client(id, request.clone().into())?;
-        if let Some(ClientProgram::Service { client, .. }) = self
-            .clients
-            .get_mut(&id)
-            .map(|machine| &mut machine.program)
-        {
-            client.note_local_removal(request);
-        }
-        Ok(())
-    }
-
     /// What some client could do here.
     pub(super) fn check_input(&self, input: &Input) -> Result<(), Impossible> {
         match input {
@@ -408,6 +374,24 @@ impl World {
             server: process.server(),
             connection,
         })
+    }
+
+    /// The sessions that restarted clients have left behind and that no client has taken over, the oldest first.
+    pub(crate) fn former_sessions(&self) -> impl Iterator<Item = (SessionId, ClientId)> {
+        self.past
+            .former_sessions
+            .iter()
+            .copied()
+            .filter(|(former, _)| {
+                let mut held = self.clients().filter_map(|(_, node)| node.last_request());
+                held.all(|(session, _)| session != *former)
+            })
+    }
+
+    /// The client that has left this session behind.
+    pub(crate) fn former_owner(&self, session: SessionId) -> Option<ClientId> {
+        let mut all = self.former_sessions();
+        all.find_map(|(former, client)| (former == session).then_some(client))
     }
 
     /// All clients by the session that they hold.

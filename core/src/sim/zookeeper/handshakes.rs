@@ -6,6 +6,7 @@ use crate::inspect::InspectClient;
 use crate::sim::diagnosis::Finding;
 use crate::sim::health::{Health, has_quorum, leader_of};
 use crate::sim::{BodyKind, Death, Fact, World, WorldFact};
+use crate::time::Duration;
 use crate::zookeeper::{FrameKind, LEAST_TICKS, MOST_TICKS};
 
 impl World {
@@ -21,11 +22,12 @@ impl World {
         let process = self.client(client)?.process();
         let asked = process.wanted_timeout();
         let granted = process.timeout();
-        let ticks = if granted < asked {
-            MOST_TICKS
+        let (bound, ticks) = if granted < asked {
+            (self.settings.max_session_timeout, MOST_TICKS)
         } else {
-            LEAST_TICKS
+            (self.settings.min_session_timeout, LEAST_TICKS)
         };
+        let ticks = (bound == Duration::ZERO).then_some(ticks);
         (asked != granted).then_some(Finding::OtherTimeout {
             asked,
             granted,

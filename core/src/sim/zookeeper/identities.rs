@@ -133,7 +133,9 @@ impl World {
         asked.try_fold(
             last.map_or(0, |last| last.number),
             |number, input| match input {
-                ClientInput::Service(Input::Request(_) | Input::Close) => Some(number + 1),
+                ClientInput::Service(
+                    Input::Request(_) | Input::RemoveLocally(_) | Input::Walk(..) | Input::Close,
+                ) => Some(number + 1),
                 ClientInput::Service(Input::Recipe(_) | Input::Release(_)) => None,
                 _ => Some(number),
             },

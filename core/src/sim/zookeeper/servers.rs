@@ -1,12 +1,13 @@
 //! How ZooKeeper's servers boot in the world.
 
 use super::HostedServer;
-use crate::ids::ServerId;
-use crate::machine::Durable;
+use crate::ids::{ServerId, SessionId, Zxid};
+use crate::machine::{Durable, Fact};
 use crate::random::Bits;
 use crate::server::{RaftStart, Server, Start, ZabStart};
 use crate::sim::node::Occupant;
 use crate::sim::{Node, World, WorldFact};
+use crate::zab::{ElectionEnd, ServerState, ZabFact};
 
 impl World {
     /// What a server of ZooKeeper's service would start from. None where the machines run a small system.
@@ -41,6 +42,29 @@ impl World {
         {
             disk.read_configuration(file, founded.unwrap_or_default());
         }
+    }
+
+    /// Under Zab: follows a server on its way into office. Returns the sessions whose expiry its new epoch commits. No
+    /// server reports those, because each has applied its whole log before the election.
+    pub(in crate::sim) fn note_new_leader(&mut self, id: ServerId, fact: &Fact) -> Vec<SessionId> {
+        match (fact, self.zab_log(id)) {
+            (Fact::Zab(ZabFact::Established { through, .. }), Some(log)) => {
+                let open = log.after(Zxid::of_number(self.past.commit.1));
+                let committed = open.take_while(|entry| entry.zxid <= *through);
+                let expiries = committed.filter(|entry| entry.txn.is_expiry());
+                return expiries.map(|entry| entry.txn.session).collect();
+            }
+            (
+                Fact::Zab(ZabFact::ElectionEnded {
+                    state: ServerState::Leading,
+                    how,
+                    ..
+                }),
+                _,
+            ) => self.past.named_leader = (*how == ElectionEnd::Designated).then_some(id),
+            _ => {}
+        }
+        Vec::new()
     }
 
     /// Boots the server on a machine from what its disk holds. If it will not start with that, it

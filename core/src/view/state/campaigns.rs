@@ -204,6 +204,50 @@ pub(super) fn against(health: Health<'_>, leader: ServerId) -> Option<Statement>
     Some(Topic::Leadership.state(urgency, vec![claim]))
 }
 
+/// Whether nothing keeps a server's campaign from raising the term of the servers that it reaches (dissertation §9.6).
+fn is_unchecked(health: Health<'_>, id: ServerId) -> bool {
+    health.raft(id).is_some_and(|replica| {
+        replica.settings().pre_vote == PreVote::Off && !replica.settings().check_quorum
+    }) && health.may_stand(id)
+        && health.fault(id, id).is_none()
+}
+
+/// Whether a server gets no heartbeats from `leader`, and can pass a later term on to that leader.
+pub(super) fn may_depose(health: Health<'_>, id: ServerId, leader: ServerId) -> bool {
+    let is_member = (health.raft(leader)).is_some_and(|own| own.configuration().contains(id));
+    let is_passed_on =
+        |peer| health.carries(id, peer) && (peer == leader || health.talk(peer, leader));
+    id != leader
+        && is_unchecked(health, id)
+        && !(is_member && health.carries(leader, id))
+        && health.awake().any(|peer| peer != id && is_passed_on(peer))
+}
+
+/// A member that is heard but hears nobody never wins, and never stops trying. Without sessions, the sentences about its
+/// campaigns say enough.
+pub(super) fn endless_disruption(health: Health<'_>) -> Option<Statement> {
+    let is_disruptive = |&id: &ServerId| {
+        let peers = || health.awake().filter(move |peer| *peer != id);
+        let is_disturbed = |peer| {
+            health.carries(id, peer)
+                && health.voters(id).contains(&peer)
+                && health.voters(peer).contains(&id)
+                && could_win(health, peer)
+                && (health.server(peer))
+                    .is_some_and(|own| own.service().sessions().next().is_some())
+        };
+        is_unchecked(health, id)
+            && !health.world.leads(id)
+            && !could_win(health, id)
+            && health.world.network().dropped_kinds().is_empty()
+            && peers().all(|peer| !health.carries(peer, id))
+            && peers().any(is_disturbed)
+    };
+    let id = health.awake().find(is_disruptive)?;
+    let cause = health.cause(id, |voter| health.fault(id, voter));
+    Some(Topic::Session.state(Urgency::Stuck, vec![Claim::Disrupts(id, cause)]))
+}
+
 /// The silence of `leader`, as the reason for a server's campaign. It is no reason if that server and a majority had
 /// left the leader's term before the campaign, because the server may then miss a later leader.
 fn misses(health: Health<'_>, server: ServerId, leader: ServerId) -> Option<Chance> {

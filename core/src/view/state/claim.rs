@@ -92,8 +92,12 @@ pub enum Claim {
     },
     /// Under Zab: so many servers vote for this server, and it has not counted at least so many of their votes.
     Votes(ServerId, Count, usize),
-    /// Under Zab: the server is elected. A majority may have accepted its epoch already.
-    Elected { leader: ServerId, has_epoch: bool },
+    /// Under Zab: the server is elected, or named by a reconfiguration. A majority may have accepted its epoch already.
+    Elected {
+        leader: ServerId,
+        is_named: bool,
+        has_epoch: bool,
+    },
     /// Under Zab: the followers wait for a leader that they have no working link to, or that is paused.
     Stranded {
         followers: Vec<ServerId>,
@@ -253,6 +257,14 @@ pub enum Claim {
         silence: Silence,
         within: Option<Duration>,
     },
+    /// The session of a silent client expires unless an election restarts its timer first, and a server may cause one.
+    MayExpire(ClientId, Silence),
+    /// Under Raft: the server hears no other, but its campaigns depose leaders, which restarts the sessions' timers.
+    Disrupts(ServerId, Cause),
+    /// A session that the client had before its restart still owns these znodes.
+    OldSession(ClientId, Vec<String>),
+    /// The client has seen the first zxid, and no running server has more than the second.
+    Ahead(ClientId, Zxid, Zxid),
     /// The end of the client's session deletes these znodes.
     Ephemerals(ClientId, Vec<String>),
     /// The client's server has not applied this committed entry, and its tree is not the leader's.
@@ -280,6 +292,7 @@ impl Claim {
             | Self::NoElection(_, cause)
             | Self::Favourite(_, cause)
             | Self::HoldsBack(_, _, cause)
+            | Self::Disrupts(_, cause)
             | Self::TooFewJoin { cause, .. }
             | Self::Stranded { cause, .. }
             | Self::Powerless { cause, .. }

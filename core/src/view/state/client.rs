@@ -1,5 +1,6 @@
 //! What clients wait for.
 
+use super::campaigns;
 use super::claim::{Claim, Hitch, Statement};
 use super::health::Health;
 use super::hitches;
@@ -15,6 +16,8 @@ use crate::zookeeper::Request;
 
 pub(super) fn tell(health: Health<'_>, out: &mut Vec<Statement>) {
     out.extend(dismissals(health));
+    out.extend(campaigns::endless_disruption(health));
+    session::tell_former(health, out);
     for (id, node) in health
         .world
         .clients()
@@ -69,6 +72,11 @@ fn waits(health: Health<'_>, id: ClientId, client: &Client) -> Option<Statement>
     let server = client.server();
     let (hitch, claims) = match client.state() {
         State::Expired | State::Closed | State::AuthFailed => return None,
+        State::Disconnected | State::Connecting
+            if let Some((seen, held)) = session::lost_state(health.world, id) =>
+        {
+            (Some(Hitch::Behind), vec![Claim::Ahead(id, seen, held)])
+        }
         State::Disconnected | State::Connecting => connects(health, id, client),
         State::Connected => {
             let mut operations = client.operations();

@@ -56,8 +56,8 @@ use claim::Statement;
 pub use client::has_left;
 use health::Health;
 pub(crate) use hitches::{hitch, may_have_answer};
-pub(super) use session::has_session_ended;
 pub use session::session_status;
+pub(super) use session::{has_session_ended, lost_state};
 pub(crate) use standing::is_exclusive;
 
 /// How many sentences a screen shows at once; the others are there for those who ask.

@@ -1,5 +1,6 @@
 //! What has become of a client's session. The state line, the cards and the panels all ask here.
 
+use super::campaigns;
 use super::claim::{Claim, SessionEnd, Silence, Statement};
 use super::health::Health;
 use super::standing::{RecipeStanding, is_exclusive};
@@ -176,10 +177,17 @@ pub(super) fn tell(health: Health<'_>, id: ClientId, node: ClientNode<'_>) -> Op
     let deleted: Vec<_> = deleted.map(ToString::to_string).collect();
     // Nobody misses a session that owns nothing, and it is a long time until it ends.
     let is_minor = deleted.is_empty() && silence != Silence::Unknown && remaining > LONG;
-    let mut claims = vec![Claim::Expires {
-        client: id,
-        silence,
-        within: left,
+    let is_contested = health
+        .awake()
+        .any(|other| campaigns::may_depose(health, other, leader));
+    let mut claims = vec![if is_contested {
+        Claim::MayExpire(id, silence)
+    } else {
+        Claim::Expires {
+            client: id,
+            silence,
+            within: left,
+        }
     }];
     claims.extend((!deleted.is_empty()).then_some(Claim::Ephemerals(id, deleted)));
     Some(Topic::Session.state(
@@ -190,6 +198,45 @@ pub(super) fn tell(health: Health<'_>, id: ClientId, node: ClientNode<'_>) -> Op
         },
         claims,
     ))
+}
+
+/// The sessions that restarted clients have left behind, while they own znodes.
+pub(super) fn tell_former(health: Health<'_>, out: &mut Vec<Statement>) {
+    for (session, id) in health.world.former_sessions() {
+        let server = health.world.client(id).map(|node| node.process().server());
+        let service = server.and_then(|server| health.newest_service(server));
+        let Some(service) = service.filter(|service| {
+            service.session(session).is_some() && service.rules().close_deletes_ephemerals
+        }) else {
+            continue;
+        };
+        let owned: Vec<_> = service
+            .tree()
+            .ephemerals(session)
+            .map(ToString::to_string)
+            .collect();
+        if !owned.is_empty() {
+            out.push(Topic::Session.state(Urgency::Notable, vec![Claim::OldSession(id, owned)]));
+        }
+    }
+}
+
+/// The zxid that a client without a connection has seen, and the latest that a running server has, if that is lower
+/// although the leader has applied its whole log. Only a loss of committed data leads there.
+pub(in crate::view) fn lost_state(world: &World, id: ClientId) -> Option<(Zxid, Zxid)> {
+    let (health, client) = (Health { world }, world.client(id)?.process());
+    let servers = health.nodes().filter_map(Node::server);
+    let (seen, held) = (
+        client.last_zxid(),
+        servers.map(Server::last_processed).max()?,
+    );
+    if seen <= held || client.state() == State::Connected {
+        return None;
+    }
+    let leader = health.server(health.leader_for(client.server())?)?;
+    let is_settled = leader.applied() >= leader.outline().last
+        || leader.zab().is_some_and(zab::Replica::is_serving);
+    (is_settled && leader.service().rules().refuse_client_ahead).then_some((seen, held))
 }
 
 /// Whether the leader may yet hear of something that the client has sent, which restarts the session's timer.

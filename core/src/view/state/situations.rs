@@ -136,7 +136,7 @@ fn an_entry_says_what_it_needs_and_whether_that_can_come() {
     first(
         RAFT,
         &asked,
-        "S3 can commit entry 3 when 3 of 5 servers have confirmed it. So far, only S3 has.",
+        "S3 can commit entry 3 when 3 of 5 servers have confirmed it. So far, S3 counts only itself.",
     );
     let crashes = [
         "crash S1",

@@ -27,6 +27,7 @@ pub(super) fn under_way(health: Health<'_>) -> Option<Claim> {
     if let Some(Vote { leader, .. }) = best(ServerState::Leading) {
         return Some(Claim::Elected {
             leader,
+            is_named: health.world.past.named_leader == Some(leader),
             has_epoch: health.zab(leader)?.phase() == Phase::Synchronisation,
         });
     }

@@ -175,6 +175,8 @@ impl Run<'_> {
 
     fn of_incident(self, incident: &Incident) -> Option<KeyRow> {
         let Record { event, time, .. } = incident.record;
+        let is_established =
+            |own: &Record| matches!(own.fact, Fact::Zab(ZabFact::Established { .. }));
         let key = match incident.detail {
             Detail::NoLeader(term, _) => {
                 let start = |term| self.start_of_term(term, event).unwrap_or(time);
@@ -199,7 +201,10 @@ impl Run<'_> {
             Detail::EpochEnded(.., EpochEnd::Crashed)
             | Detail::Elected(_)
             | Detail::SteppedDown
+            | Detail::Ahead(..)
             | Detail::LeaseOver => return None,
+            // The step of the new leader shows the expiries that its epoch commits.
+            Detail::Expired(_) if self.moments.of(event).any(is_established) => return None,
             Detail::EpochEnded(..) => Key::SteppedDown,
             Detail::Deleted(_) => Key::Deleted,
             Detail::Repaired | Detail::Transactions(..) | Detail::Snapshot(_) => Key::Repaired,

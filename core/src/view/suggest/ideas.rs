@@ -192,7 +192,7 @@ fn reads(world: &World, leader: ServerId) -> Option<Suggestion> {
     };
     let (client, _) = connected(world).find(|(_, server)| is_behind(*server))?;
     let (path, _) = shown(there.service().tree()).next()?;
-    let path = path.escape_default();
+    let path = path.escape_debug();
     Some(idea(
         format!("read {path} as {client}"),
         format!("client {client} get \"{path}\""),

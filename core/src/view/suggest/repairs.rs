@@ -51,6 +51,12 @@ fn of_claims(world: &World, claims: Vec<Claim>) -> Option<Suggestion> {
         if let Claim::StaysJoint(_) = claim {
             return Some(idea("complete the change", "leave joint"));
         }
+        if let Claim::Ahead(id, ..) = claim
+            && !world.client(id)?.process().is_program()
+        {
+            let label = format!("close {id}, so that it can open a new session");
+            return Some(idea(label, format!("client {id} close")));
+        }
         if let Claim::SameTimeout {
             is_lasting: true, ..
         } = claim

@@ -142,7 +142,7 @@ fn crown(server: &ServerView) -> String {
                 "{id} leads epoch {term}. It orders the writes, and needs a majority to commit them."
             )
         }
-        _ => format!("{id} is elected. It leads once a majority has the same history."),
+        _ => format!("{id} is the next leader. It leads once a majority has the same history."),
     }
 }
 

@@ -110,7 +110,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     Sign {
         class: "prospective",
         name: "elected",
-        meaning: "This server is elected under Zab. It leads once a majority has the same history.",
+        meaning: "This server is Zab's next leader, elected or named as a successor. It leads once a majority has the same history.",
         is_on: |view| {
             let mut zabs = up(view).filter_map(|it| it.zab.as_ref());
             zabs.any(poll::leads_no_epoch)

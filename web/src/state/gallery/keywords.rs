@@ -33,7 +33,7 @@ pub(super) const KEYWORDS: &[(&str, &[&str])] = &[
     ("leadership transfer, handover, handoff, TimeoutNow", &["transfer*", "replace-leader-by-transfer"]),
     ("linearizability, strong consistency, consistency model, ReadIndex, read index, read-only query", &["linearizable-read", "lease-read"]),
     ("leader lease, clock drift, clock skew", &["lease-read", "forget-no-leader-under-leases"]),
-    ("sequential consistency, weak consistency, consistency model, read your writes, monotonic reads", &["stale-read", "A client's requests keep their order"]),
+    ("sequential consistency, weak consistency, consistency model, read your writes, monotonic reads", &["stale-read", "zab-sync-at-old-leader", "A client's requests keep their order"]),
     ("eventual consistency, Dynamo, Cassandra, leaderless replication, quorum intersection or overlap, stale read", &["quorum-store-*"]),
     ("hinted handoff, vector clocks, siblings, conflict", &["quorum-store-sloppy"]),
     ("mutual exclusion, mutex, distributed lock, critical section", &["lock-*", "token-ring", "etcd-lock-needs-fence", "A lock with the herd effect", "Two clients want one lock"]),

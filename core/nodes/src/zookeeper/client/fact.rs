@@ -148,9 +148,7 @@ impl Explain for ClientFact {
                 // A member stays one while it lists the others, so only its step is news.
                 Progress::Holds if call.kind == Kind::Group => format!("{call}: {step}"),
                 Progress::Holds => format!("{call}: {}", call.held()),
-                Progress::Unsure => {
-                    format!("{call}: has lost its connection, and maybe what it held")
-                }
+                Progress::Unsure => format!("{call}: has lost its connection"),
                 Progress::Done => format!("{call}: done"),
                 Progress::Failed(code) => format!("{call}: ends with {}", code.name()),
             },

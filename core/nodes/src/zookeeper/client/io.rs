@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{ClientFact, recipes};
+use super::{ClientFact, Purpose, recipes};
 use crate::ids::{ConnectionId, ServerId};
 use crate::time::Time;
 use crate::zookeeper::Request;
@@ -45,6 +45,10 @@ pub enum Input {
     Timer(Timer),
     /// The application wants an operation done.
     Request(Request),
+    /// The application asks for a [`Request::RemoveWatches`] that succeeds even if the connection is lost.
+    RemoveLocally(Request),
+    /// The application lists or deletes the subtree at this path, which takes many requests.
+    Walk(Arc<str>, Purpose),
     /// The application wants to go on at this server.
     MoveTo(ServerId),
     /// The application knows of these servers from now on, and of no other; at least one.

@@ -256,6 +256,8 @@ impl Client {
             Input::Request(request) => {
                 self.invoke(now, Some(request), out);
             }
+            Input::RemoveLocally(request) => self.remove_locally(now, request, out),
+            Input::Walk(root, purpose) => self.begin_walk(now, root, purpose, out),
             Input::MoveTo(server) => self.move_to(now, server, out),
             Input::Servers(servers) => self.learn_servers(now, random, servers, out),
             Input::Recipe(call) => self.begin_recipe(now, call, out),

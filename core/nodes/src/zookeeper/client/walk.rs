@@ -29,10 +29,8 @@ pub struct Walk {
     unlisted: VecDeque<Arc<str>>,
     /// How many of `paths`, from the end, have been asked to be deleted.
     deleted: usize,
-    /// The operation that it waits for. A paused client has not numbered the first one yet.
-    waits_for: Option<u64>,
-    /// The number of the client's last operation before the walk.
-    after: u64,
+    /// The number of its latest operation.
+    waits_for: u64,
     outcome: Option<Result<(), ErrorCode>>,
 }
 
@@ -90,14 +88,6 @@ impl Walk {
         (&self.current, if is_root { &[] } else { &self.paths })
     }
 
-    fn is_answered_by(&self, number: u64, request: &Request) -> bool {
-        self.outcome.is_none()
-            && self.waits_for.map_or_else(
-                || number > self.after && *request == self.purpose.first_request(&self.paths[0]),
-                |awaited| awaited == number,
-            )
-    }
-
     /// Takes in a reply, and returns the next request.
     fn advance(&mut self, reply: &Reply) -> Option<Request> {
         if let Ok(Response::Children { names, .. }) = reply {
@@ -143,8 +133,14 @@ impl Walk {
 }
 
 impl Client {
-    /// Begins a walk whose first request has just been given to the client, after its operation `after`.
-    pub(crate) fn begin_walk(&mut self, root: Arc<str>, purpose: Purpose, after: u64) {
+    pub(super) fn begin_walk(
+        &mut self,
+        now: Time,
+        root: Arc<str>,
+        purpose: Purpose,
+        out: &mut Vec<Output>,
+    ) {
+        let request = purpose.first_request(&root);
         let walks = &mut self.walks.0;
         let number = walks.last().map_or(1, |last| last.number + 1);
         if walks.len() >= REMEMBERED_WALKS && walks[0].outcome.is_some() {
@@ -159,10 +155,10 @@ impl Client {
             ),
             current: root,
             deleted: 0,
-            waits_for: None,
-            after,
+            waits_for: self.invoked + 1,
             outcome: None,
         });
+        self.invoke(now, Some(request), out);
     }
 
     /// Lets the walk go on that has waited for this answer, if there is one.
@@ -173,16 +169,12 @@ impl Client {
         reply: &Reply,
         out: &mut Vec<Output>,
     ) {
-        let place = self.walks.0.iter().position(|walk| {
-            let operation = self.operation(number);
-            let request = operation.and_then(|it| it.request.as_ref());
-            request.is_some_and(|request| walk.is_answered_by(number, request))
-        });
-        if let Some(walk) = place.map(|place| &mut self.walks.0[place])
+        let mut walks = self.walks.0.iter_mut();
+        if let Some(walk) = walks.find(|walk| walk.waits_for == number)
             && let Some(request) = walk.advance(reply)
         {
             // A client whose session is over answers at once, inside `invoke`.
-            walk.waits_for = Some(self.invoked + 1);
+            walk.waits_for = self.invoked + 1;
             self.invoke(now, Some(request), out);
         }
     }

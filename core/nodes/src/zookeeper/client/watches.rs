@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use imbl::OrdSet;
 
+use super::Output;
+use crate::time::Time;
 use crate::zookeeper::watch::Kinds;
 use crate::zookeeper::{
     AddWatchMode, ErrorCode, EventKind, Reply, Request, Response, WatchEvent, WatchKind,
@@ -166,9 +168,10 @@ impl super::Client {
         self.watches.sets().into_iter().flatten()
     }
 
-    /// Marks a request that has just been given to the client as a local removal.
-    pub(crate) fn note_local_removal(&mut self, request: Request) {
-        self.watches.local_removals.push(request);
+    /// Asks to remove watches, which the client forgets even if the request gets no answer.
+    pub(super) fn remove_locally(&mut self, now: Time, request: Request, out: &mut Vec<Output>) {
+        self.watches.local_removals.push(request.clone());
+        self.invoke(now, Some(request), out);
     }
 
     /// Whether the client has a watch that outlasts its events.

@@ -37,7 +37,7 @@ pub enum ServerFact {
     },
     /// A change has triggered watches of this server's clients.
     WatchesFired {
-        /// What the first of them is told.
+        /// What they are told.
         event: WatchEvent,
         /// How many are told.
         told: u32,
@@ -91,6 +91,10 @@ pub enum ServerFact {
 pub enum CloseReason {
     /// It knows no leader.
     NoLeader,
+    /// Under Zab: the server knows its leader, but is still in discovery.
+    InDiscovery,
+    /// Under Zab: the server knows its leader, but is still in synchronisation.
+    InSynchronisation,
     /// The client has seen a later state than this server has.
     ClientIsAhead,
     /// The session has expired.
@@ -132,6 +136,8 @@ impl CloseReason {
     pub fn words(self) -> String {
         match self {
             Self::NoLeader => "it knows no leader".into(),
+            Self::InDiscovery => "it has not finished discovery and synchronisation yet".into(),
+            Self::InSynchronisation => "it has not finished synchronisation yet".into(),
             Self::ClientIsAhead => {
                 "the client has seen a later state than this server holds".into()
             }

@@ -39,7 +39,7 @@ use crate::report::Report;
 use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 use crate::zab::{self, RestartError};
-use crate::zookeeper::{self, Command, ErrorCode, Service, SessionId, WatchTable};
+use crate::zookeeper::{self, Command, ErrorCode, Service, SessionId, WatchTable, Zxid};
 
 pub use crate::raft::ReadsOutline;
 use connection::{Connection, Serving};
@@ -75,9 +75,10 @@ use under_zab;
 pub struct Settings {
     /// The replica's settings.
     pub replica: ByProtocol<raft::Settings, zab::Settings>,
-    /// The unit of session timeouts: they are granted between 2 and 20 ticks, and expiry is
-    /// checked once a tick.
+    /// The unit of session timeouts. Sessions expire only at whole ticks.
     pub tick: Duration,
+    /// The shortest and the longest session timeout that the server grants. ZooKeeper's defaults are 2 and 20 ticks.
+    pub session_timeouts: (Duration, Duration),
     /// How often the leader looks for containers and znodes that nothing keeps any more.
     pub sweep: Duration,
     /// The credential, `user:password`, of the superuser, which bypasses all access control lists.
@@ -404,7 +405,7 @@ impl Server {
         // read-only clients must reconnect to be served by the ensemble.
         let reason = match (self.leader, leader) {
             (Some(former), _) if former == self.id() && !leads => CloseReason::NoLongerLeads,
-            (_, None) => CloseReason::NoLeader,
+            (_, None) => self.protocol.lack_of_leader(),
             (None, Some(_)) => CloseReason::LeaderFound,
             (Some(former), Some(new)) if former != new => CloseReason::LeaderChanged,
             (Some(_), Some(_)) => self.dismissal.unwrap_or(CloseReason::BackWithMajority),
@@ -577,6 +578,11 @@ impl Server {
             ByProtocol::Raft(side) => side.applied().number(),
             ByProtocol::Zab(side) => side.service().last_zxid().number(),
         }
+    }
+
+    /// The zxid with which it compares a handshake. It refuses a client that has seen a later one.
+    pub fn last_processed(&self) -> Zxid {
+        self.protocol.last_processed()
     }
 
     /// This server.

@@ -6,9 +6,7 @@ use crate::ids::ConnectionId;
 use crate::random::Bits;
 use crate::time::{Duration, Time};
 use crate::zookeeper::frame::{Credentials, ToClient};
-use crate::zookeeper::{
-    Change, ErrorCode, Password, Reply, Session, SessionId, Update, Xid, Zxid, negotiate,
-};
+use crate::zookeeper::{Change, ErrorCode, Password, Reply, Session, SessionId, Update, Xid, Zxid};
 
 /// What a client says first.
 #[derive(Clone, Copy)]
@@ -72,7 +70,7 @@ impl Server {
     ) {
         let stands_alone = self.leader().is_none();
         if stands_alone && !(handshake.read_only && self.is_read_only(now)) {
-            return self.refuse(id, self.dismissal.unwrap_or(CloseReason::NoLeader), out);
+            return self.refuse(id, self.reason_not_to_serve(), out);
         }
         let is_behind = self.protocol.last_processed() < handshake.last_zxid;
         if is_behind && self.protocol.service().rules().refuse_client_ahead {
@@ -87,7 +85,8 @@ impl Server {
             self.close_session_connections(session, None, CloseReason::SessionMoved, out);
         }
         self.connections.insert(id, Connection::new(id));
-        let timeout = negotiate(handshake.timeout, self.settings.tick);
+        let (least, most) = self.settings.session_timeouts;
+        let timeout = handshake.timeout.max(least).min(most);
         if stands_alone {
             return self.serve_read_only(id, handshake.session, timeout, random, out);
         }
@@ -119,6 +118,11 @@ impl Server {
             out.push(Output::Frame { connection, frame });
         }
         self.submit_for(now, id, session, xid, update, out);
+    }
+
+    /// Why a server without a working leader turns a handshake away.
+    fn reason_not_to_serve(&self) -> CloseReason {
+        self.dismissal.unwrap_or(self.protocol.lack_of_leader())
     }
 
     /// Under Raft: whether the client that shakes hands has opened a later connection since, by which
@@ -175,7 +179,7 @@ impl Server {
             Some(session) if self.protocol.service().session(session).is_some() => {
                 let fact = ServerFact::GlobalSessionRefused { session };
                 out.push(Output::Fact(Fact::Server(fact)));
-                self.refuse(id, self.dismissal.unwrap_or(CloseReason::NoLeader), out);
+                self.refuse(id, self.reason_not_to_serve(), out);
             }
             Some(_) => self.tell_expired(id, out),
         }

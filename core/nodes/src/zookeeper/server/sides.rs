@@ -1,11 +1,12 @@
 //! What a server of ZooKeeper's service asks its replica, whichever protocol that runs.
 
-use super::ByProtocol;
 use super::on_raft::side::RaftSide;
 use super::on_zab::side::ZabSide;
+use super::{ByProtocol, CloseReason};
 use crate::ids::ServerId;
 use crate::raft::Content;
 use crate::time::{Duration, Time};
+use crate::zab::Phase;
 use crate::zookeeper::{Command, Request, Service, Session, SessionId, Update, Zxid};
 
 /// The questions that a server asks whichever replica it has.
@@ -39,6 +40,18 @@ impl ByProtocol<RaftSide, ZabSide> {
         match self {
             Self::Raft(side) => side.leader(),
             Self::Zab(side) => side.leader(),
+        }
+    }
+
+    /// Why [`Self::leader`] is `None`. A Zab server knows its leader two phases before it serves clients.
+    pub(super) fn lack_of_leader(&self) -> CloseReason {
+        match self {
+            Self::Zab(side) => match side.replica().phase() {
+                Phase::Discovery => CloseReason::InDiscovery,
+                Phase::Synchronisation => CloseReason::InSynchronisation,
+                Phase::Election | Phase::Broadcast => CloseReason::NoLeader,
+            },
+            Self::Raft(_) => CloseReason::NoLeader,
         }
     }
 

@@ -86,10 +86,11 @@ impl Server {
                 !self.may_read(*id, service.acl_at_change(&event.path, position))
             });
             out.extend(denied.map(|(_, event)| withheld(event)));
-            if let Some((_, first)) = told.first() {
+            // A creation or a deletion also has an event for the parent.
+            for alike in told.chunk_by(|one, next| one.1 == next.1) {
                 out.push(Output::Fact(Fact::Server(ServerFact::WatchesFired {
-                    event: first.clone(),
-                    told: told.len() as u32,
+                    event: alike[0].1.clone(),
+                    told: alike.len() as u32,
                 })));
             }
             out.extend(

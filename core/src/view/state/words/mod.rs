@@ -156,6 +156,7 @@ impl Health<'_> {
             }
             Claim::Elected {
                 leader: id,
+                is_named,
                 has_epoch,
             } => {
                 let epoch = if has_epoch {
@@ -163,8 +164,13 @@ impl Health<'_> {
                 } else {
                     "accept its epoch and "
                 };
-                let must = " is elected. Before it leads, a majority must ";
-                words![id, must, epoch, "have the same history."]
+                let is = if is_named {
+                    " is the named successor"
+                } else {
+                    " is elected"
+                };
+                let must = ". Before it leads, a majority must ";
+                words![id, is, must, epoch, "have the same history."]
             }
             Claim::Stranded {
                 ref followers,
@@ -377,7 +383,7 @@ impl Health<'_> {
                 leader,
                 " can commit ",
                 self.name(entry),
-                awaited(confirmed, count)
+                awaited(leader, confirmed, count)
             ],
             Claim::CannotCommit {
                 leader,
@@ -541,16 +547,40 @@ impl Health<'_> {
                 silence,
                 within: left,
             } => {
-                let session = match silence {
-                    Silence::Killed => words![id, " was killed. Its"],
-                    Silence::Paused => words![id, " is paused. Its"],
-                    Silence::Unknown => words!["Unless the leader hears from ", id, ", ", id, "'s"],
-                };
+                let session = silent(id, silence);
                 match left {
                     Some(left) => words![session, " session expires within ", left, "."],
                     None => words![session, " session will expire."],
                 }
             }
+            Claim::MayExpire(id, silence) => words![
+                silent(id, silence),
+                " session expires once a leader stays in office for a whole session timeout."
+            ],
+            Claim::Disrupts(id, _) => words![
+                id,
+                " hears no other server, so it keeps standing for election and deposes each leader. \
+                 Each election restarts the sessions' timers."
+            ],
+            Claim::OldSession(id, ref paths) => {
+                let owned = match &paths[..] {
+                    [path] => words![Part::Znode(path.clone()), ", which is"],
+                    _ => words![paths.len(), " ephemeral znodes, which are"],
+                };
+                words![
+                    id,
+                    "'s old session still owns ",
+                    owned,
+                    " deleted when that session expires."
+                ]
+            }
+            Claim::Ahead(id, seen, held) => words![
+                id,
+                format!(
+                    " has seen zxid {seen}, but no running server has more than {held}. \
+                     The servers refuse a client that is ahead of them, but would open a new session."
+                )
+            ],
             Claim::Ephemerals(_, ref paths) => match &paths[..] {
                 [path] => words!["Then ", Part::Znode(path.clone()), " is deleted."],
                 _ => words!["Then its ", paths.len(), " ephemeral znodes are deleted."],
@@ -736,17 +766,34 @@ impl Health<'_> {
     }
 }
 
-/// ` when 3 of 5 servers have confirmed it. So far, only S1 has.`
-fn awaited(confirmed: &[ServerId], count: Count) -> Vec<Part> {
+/// `A was killed. Its`, which goes on with the fate of the session.
+fn silent(id: ClientId, silence: Silence) -> Vec<Part> {
+    match silence {
+        Silence::Killed => words![id, " was killed. Its"],
+        Silence::Paused => words![id, " is paused. Its"],
+        Silence::Unknown => words!["Unless the leader hears from ", id, ", ", id, "'s"],
+    }
+}
+
+/// ` when 3 of 5 servers have confirmed it. So far, S1 counts only itself.` Other servers may have the entry already.
+fn awaited(leader: ServerId, confirmed: &[ServerId], count: Count) -> Vec<Part> {
     let quorum = match count.group {
         _ if count.have >= count.need => return words![" as soon as its own disk has stored it."],
         Group::All => count.quorum(),
         _ => "a majority of the old voters and a majority of the new ones".to_owned(),
     };
     let so_far = match confirmed {
-        [] => words!["none has."],
-        [_] => words!["only ", confirmed, " has."],
-        _ => words![confirmed, " have."],
+        [] => words!["none"],
+        [only] if *only == leader => words!["only itself"],
+        _ => words![confirmed],
     };
-    words![" when ", quorum, " have confirmed it. So far, ", so_far]
+    words![
+        " when ",
+        quorum,
+        " have confirmed it. So far, ",
+        leader,
+        " counts ",
+        so_far,
+        "."
+    ]
 }

@@ -3,19 +3,21 @@
 
 use std::sync::Arc;
 
-use super::news::Detail;
+use super::news::{Detail, Incident};
 use super::{HAS_EPISODES, MAX_SEARCHED, Outcomes, Scene};
 use crate::check::{Call, Verdict};
-use crate::client::{Client, ClientFact, ConnectionEnd};
+use crate::client::{Client, ClientFact, ConnectionEnd, State};
 use crate::ids::{ClientId, Endpoint, ServerId, SessionId, Zxid};
 use crate::inspect::InspectClient;
 use crate::inspect::InspectZab;
 use crate::raft::{CampaignFact, ElectionReason, RaftFact};
-use crate::server::ServerFact;
+use crate::server::{CloseReason, ServerFact};
+use crate::sim::health::Health;
 use crate::sim::{Abandonment, Fact, LinkSettings, Node, Record, World, WorldFact};
 use crate::sorting::distinct;
 use crate::time::Time;
 use crate::view::sessions_of;
+use crate::view::state::lost_state;
 use crate::zab::{Abstention, ElectionEnd, SyncPlan, Vote, ZabFact};
 use crate::zookeeper::{Denial, ErrorCode, Request, Version};
 
@@ -25,6 +27,12 @@ pub(crate) enum Circumstance {
     Session(Session),
     /// A new leader gives the sessions of these clients their whole timeouts again.
     Renewed(Vec<ClientId>),
+    /// The leader of this epoch has answered a sync, although a later epoch has begun (ZOOKEEPER-1675).
+    Replaced(u64),
+    /// The znode that a request wants to create belongs to a session that this client has left behind.
+    OldSession(ClientId),
+    /// A server refuses this client, which has seen the first zxid. The server has the second.
+    Ahead(ClientId, Zxid, Zxid),
     /// A command has made the election timer run out, so no leader is silent.
     ForcedTimeout,
     /// The version that a write has asked for, and the version that it has found.
@@ -64,16 +72,21 @@ pub(crate) struct Session {
     pub(crate) has_ephemerals: bool,
     /// The znodes that are deleted with it, if they are known and few.
     pub(crate) deleted: Vec<Arc<str>>,
+    /// The server that still hears the client, although the leader has no news of it.
+    pub(crate) heard_by: Option<ServerId>,
 }
 
 impl Session {
-    fn in_world(world: &World, id: SessionId) -> Self {
+    fn in_world(world: &World, id: SessionId, teller: Endpoint) -> Self {
+        let owner = world.clients_by_session().get(&id).copied();
         let mut owners = world.past.silent_owners.iter();
         let owned = owners.find(|(session, _)| *session == id);
         let deleted = owned.filter(|_| world.settings().service_rules.close_deletes_ephemerals);
         Self {
             id,
-            owner: world.clients_by_session().get(&id).copied(),
+            owner,
+            heard_by: (owner.and_then(|owner| hearing_server(world, owner)))
+                .filter(|server| teller != (*server).into()),
             is_former: false,
             has_ephemerals: owned.is_some(),
             deleted: deleted.map_or_else(Vec::new, |(_, paths)| paths.to_vec()),
@@ -101,6 +114,19 @@ impl Session {
             _ => None,
         })
     }
+}
+
+/// The server that serves a running client, and gets its pings.
+fn hearing_server(world: &World, client: ClientId) -> Option<ServerId> {
+    let (node, health) = (world.client(client)?, Health { world });
+    let (process, server) = (node.process(), node.process().server());
+    let mut connections = world.server(server)?.connections();
+    let is_heard = process.state() == State::Connected
+        && !(node.is_killed() || node.is_paused() || process.is_program())
+        && health.is_awake(server)
+        && health.carries(client, server)
+        && connections.any(|(id, _)| Some(id) == process.connection());
+    is_heard.then_some(server)
 }
 
 /// Whether a candidate gives a silent leader as its reason.
@@ -143,8 +169,41 @@ impl Circumstance {
                 }),
                 Endpoint::Server(server),
             ) if cfg!(feature = "zab") => Self::of_election(world, server, *vote),
-            (fact, _) if let Some(id) = Session::ended_by(fact) => {
-                Some(Self::Session(Session::in_world(world, id)))
+            (fact, teller) if let Some(id) = Session::ended_by(fact) => {
+                Some(Self::Session(Session::in_world(world, id, teller)))
+            }
+            (
+                Fact::Server(ServerFact::ClosedConnection {
+                    connection,
+                    reason: CloseReason::ClientIsAhead,
+                }),
+                Endpoint::Server(server),
+            ) => {
+                let client = ClientId::from_position(connection.client_position() as usize)?;
+                let seen = world.client(client)?.process().last_zxid();
+                let held = world.server(server)?.last_processed();
+                (held < seen).then_some(Self::Ahead(client, seen, held))
+            }
+            (
+                Fact::Client(ClientFact::Answered {
+                    request: Some(Request::Sync { .. }),
+                    reply: Ok(_),
+                    ..
+                }),
+                Endpoint::Client(client),
+            ) if cfg!(feature = "zab") => Self::of_answered_sync(world, client),
+            (
+                Fact::Client(ClientFact::Answered {
+                    request: Some(request),
+                    reply,
+                    ..
+                }),
+                Endpoint::Client(client),
+            ) if ErrorCode::reported(reply) == Some(ErrorCode::NodeExists) => {
+                let server = world.server(world.client(client)?.process().server())?;
+                let path = request.decisive_part(reply).path()?;
+                let owner = server.service().tree().get(path)?.owner().session()?;
+                world.former_owner(owner).map(Self::OldSession)
             }
             (
                 Fact::Client(ClientFact::Answered { number, reply, .. }),
@@ -167,6 +226,16 @@ impl Circumstance {
             }
             _ => None,
         }
+    }
+
+    /// Whether the leader behind a client's sync has been replaced. With `quorum-sync`, such a leader cannot answer.
+    fn of_answered_sync(world: &World, client: ClientId) -> Option<Self> {
+        let server = world.client(client)?.process().server();
+        world.server(server)?.zab()?;
+        let epoch = world.outline(server)?.term;
+        // The latest commit names its epoch even if its leader has crashed since.
+        let is_replaced = world.past.commit.0 > epoch && !world.past.disturbances.has_wiped_disk;
+        (is_replaced && !world.settings().zab.quorum_sync).then_some(Self::Replaced(epoch))
     }
 
     /// The voter with the highest number among those that would beat the `winner` if they stood.
@@ -195,6 +264,10 @@ impl Outcomes {
             (Some(Circumstance::Session(session)), ..) => Some(Circumstance::Session(
                 self.note_session(scene, record, session),
             )),
+            (Some(ahead @ Circumstance::Ahead(client, ..)), ..) if HAS_EPISODES => {
+                self.note_lost_state(scene, record, client);
+                Some(ahead)
+            }
             (Some(shown), ..) => Some(shown),
             (_, Fact::Client(fact), Some(Endpoint::Client(client))) => {
                 Self::of_client(scene, record, fact, client)
@@ -220,6 +293,17 @@ impl Outcomes {
         if let Some(found) = found {
             self.circumstances
                 .push(record.event, (record.clone(), found));
+        }
+    }
+
+    /// A refusal is news if no other server will take the client, either.
+    fn note_lost_state(&mut self, scene: &Scene<'_>, record: &Record, client: ClientId) {
+        let is_told =
+            |news: &Arc<Incident>| matches!(news.detail, Detail::Ahead(own, ..) if own == client);
+        if let Some((seen, held)) = lost_state(scene.world, client)
+            && !self.fresh(scene).any(is_told)
+        {
+            self.note_incident(record, Detail::Ahead(client, seen, held));
         }
     }
 

@@ -1,7 +1,7 @@
 //! The incidents of elections, logs and sessions. Each holds all that its words need, so no word depends on the present.
 
 use super::{Campaign, Session};
-use crate::ids::{Endpoint, ServerId};
+use crate::ids::{ClientId, Endpoint, ServerId, Zxid};
 use crate::raft::Term;
 use crate::sim::{DirectWrite, Record};
 use crate::sorting::SharedSort;
@@ -33,6 +33,8 @@ pub(crate) enum Detail {
     /// A leader, its epoch, and how that epoch has ended.
     EpochEnded(ServerId, u64, EpochEnd),
     Expired(Session),
+    /// The servers refuse a client that has seen the first zxid. None of them has more than the second.
+    Ahead(ClientId, Zxid, Zxid),
     /// A server of etcd or Chubby finds that a lease has run out.
     LeaseOver,
 }
@@ -93,7 +95,7 @@ impl Incident {
             Detail::Deleted(_) => NewsKind::Deleted,
             Detail::Repaired | Detail::Transactions(..) | Detail::Snapshot(_) => NewsKind::Repaired,
             Detail::Elected(_) => NewsKind::Elected,
-            Detail::Refused(..) => NewsKind::Refused,
+            Detail::Refused(..) | Detail::Ahead(..) => NewsKind::Refused,
             Detail::NoLeader(..) => NewsKind::NoLeader,
             Detail::SteppedDown | Detail::EpochEnded(..) => NewsKind::SteppedDown,
             Detail::Expired(_) | Detail::LeaseOver => NewsKind::Expired,

@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use super::{Row, Run, Topic, WritesRow};
 use crate::client::ClientFact;
-use crate::client::recipes::{Call, Kind};
+use crate::client::recipes::{Call, Kind, Progress};
 use crate::ids::Endpoint;
 use crate::sim::{Fact, Record};
 use crate::sorting::SharedSort;
 use crate::time::Time;
-use crate::view::Outcome;
 use crate::view::story::record::{Circumstance, Fate};
 use crate::view::story::words::{recipes::answer, writes::key};
+use crate::view::{Outcome, is_exclusive};
 use crate::zookeeper::{ErrorCode, EventKind, Request, Response};
 
 /// Puts the requests that a recipe makes into the row of their result: `A holds the lock`.
@@ -45,15 +45,35 @@ pub(super) fn fold_recipes(rows: Vec<Row<'_>>) -> Vec<Row<'_>> {
             };
             let nth = open.iter().position(|(client, _)| *client == who);
             let place = nth.map(|nth| open.remove(nth).1).or_else(repeated);
-            if let Some(mut earlier) = place.and_then(|place| folded[place].take()) {
+            if let Some(place) = place
+                && let Some(mut earlier) = folded[place].take()
+            {
+                let released = earlier.time;
                 row.inside = std::mem::take(&mut earlier.inside);
                 row.inside.push(earlier);
+                // The release stands at its commit if the next holder has heard of it first.
+                if (folded[place..].iter().flatten()).any(|later| succeeds(later, &row)) {
+                    row.time = released;
+                    folded[place] = Some(row);
+                    continue;
+                }
             }
             open.extend(is_open.then_some((who, folded.len())));
         }
         folded.push(Some(row));
     }
     folded.into_iter().flatten().collect()
+}
+
+/// Whether one row tells that a client has got the lock or the leadership that another row's client gives up.
+fn succeeds(holder: &Row<'_>, leaver: &Row<'_>) -> bool {
+    let path = |row: &Row<'_>, wanted| match row.fact()? {
+        Fact::Client(ClientFact::Recipe { call, progress, .. }) => {
+            (*progress == wanted && is_exclusive(call.kind)).then(|| call.path.clone())
+        }
+        _ => None,
+    };
+    path(leaver, Progress::Done).is_some_and(|own| path(holder, Progress::Holds) == Some(own))
 }
 
 /// Whether the row of a recipe's request stays when the recipe goes on: the client begins to wait, or achieves something.

@@ -49,14 +49,14 @@ impl<'a> Run<'a> {
     }
 
     fn cause_of_loss(self, record: &Record, end: ConnectionEnd) -> Cause<'a> {
-        use CloseReason::{LeaderChanged, LeaderFound, NoLeader};
+        use CloseReason::{InDiscovery, LeaderChanged, LeaderFound, NoLeader};
         match self.outcomes.circumstance(record) {
             _ if end == ConnectionEnd::Silent => Cause::Silence,
             Some(Circumstance::Closed(
                 server,
                 Fact::Server(ServerFact::ClosedConnection { reason, .. }),
             )) => match reason {
-                NoLeader | LeaderFound | LeaderChanged => Cause::LeaderChange,
+                NoLeader | InDiscovery | LeaderFound | LeaderChanged => Cause::LeaderChange,
                 _ => Cause::Closed(*server, *reason),
             },
             other => Cause::Other(end, other),
@@ -67,6 +67,8 @@ impl<'a> Run<'a> {
     fn reconnection_series(self, rows: &[Row<'a>]) -> Vec<(Reconnections<'a>, Vec<usize>)> {
         let (mut groups, mut closed) = (Vec::<(Reconnections<'a>, Vec<usize>)>::new(), 0);
         let mut held = Vec::new();
+        // For each change of a client's connection so far, the place of the row that shows it.
+        let mut changes = Vec::new();
         for (place, row) in rows.iter().enumerate() {
             if row.who.is_none() || row.undo.is_some() && row.request().is_none() {
                 // What follows another act has another cause.
@@ -82,6 +84,10 @@ impl<'a> Run<'a> {
                     ..
                 }) => Part::Own(Some(self.cause_of_loss(record, *end))),
                 Fact::Client(ClientFact::Connected { resumed: true, .. }) => Part::Own(None),
+                Fact::Client(ClientFact::Connected { .. }) => {
+                    changes.push((client, place));
+                    continue;
+                }
                 Fact::Client(ClientFact::Recipe { call, progress, .. }) => match progress {
                     // A holder's doubt is news, and so is the end of that doubt.
                     Progress::Unsure if !self.moments.was_holder(record) => {
@@ -107,22 +113,29 @@ impl<'a> Run<'a> {
                 }
                 _ => continue,
             };
-            let open = groups[closed..].iter_mut().rfind(|(group, _)| match part {
-                Part::Own(loss) => group.loss == loss,
-                Part::Sequel { is_loss } => {
-                    group.loss.is_some() == is_loss && group.clients.contains(&client)
-                }
-            });
+            let previous = changes.iter().rfind(|(own, _)| *own == client);
+            let previous = previous.map(|(_, place)| *place);
+            let open = groups[closed..]
+                .iter_mut()
+                .rfind(|(group, places)| match part {
+                    // A series stands at its first row, so it must not tell a client's return before that client's loss.
+                    Part::Own(loss) => group.loss == loss && Some(places[0]) > previous,
+                    Part::Sequel { is_loss } => {
+                        group.loss.is_some() == is_loss && group.clients.contains(&client)
+                    }
+                });
             let open = open.filter(|(_, places)| row.time.since(rows[places[0]].time) < MAX_SPAN);
             match (open, part) {
                 (Some((_, places)), Part::Sequel { .. }) => places.push(place),
                 (None, Part::Sequel { .. }) => {}
                 (Some((group, places)), Part::Own(_)) if !group.clients.contains(&client) => {
+                    changes.push((client, places[0]));
                     places.push(place);
                     group.clients.push(client);
                     group.last = row.time;
                 }
                 (_, Part::Own(loss)) => {
+                    changes.push((client, place));
                     let (clients, last) = (vec![client], row.time);
                     groups.push((
                         Reconnections {

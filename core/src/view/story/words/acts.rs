@@ -183,7 +183,7 @@ fn to_servers(command: &Command) -> Option<Deed> {
         }
         Command::Snapshot { server } => Deed::asking(server, "take a snapshot"),
         Command::CopyZnode { server, path } => {
-            let wish = format!("copy {} into its snapshot", path.escape_default());
+            let wish = format!("copy {} into its snapshot", path.escape_debug());
             Deed::asking(server, &wish)
         }
         Command::Transfer { from, to } => {

@@ -3,8 +3,10 @@
 use std::fmt;
 
 use super::groups::transactions;
+use crate::contract::gated;
 use crate::explain::Explain;
 use crate::sentence::{decimal, listed};
+use crate::server::ServerFact;
 use crate::sim::{Abandonment, Fact, LinkSettings, Record, WorldFact};
 use crate::view::coordination::knowledge::conflict;
 use crate::view::story::record::{Circumstance, Session};
@@ -21,6 +23,17 @@ impl fmt::Display for Session {
 }
 
 impl Session {
+    /// Why it expires, as a predicate of the leader.
+    pub(super) fn silence(&self) -> String {
+        let silence = "heard nothing from the client for the whole session timeout";
+        match self.heard_by {
+            Some(server) => {
+                format!("{silence}. {server} has heard from the client, but could not report that")
+            }
+            None => silence.into(),
+        }
+    }
+
     /// `its ephemeral znode /alive is deleted`.
     pub(super) fn deletion(&self) -> String {
         let paths: Vec<_> = (self.deleted.iter().map(|path| path.escape_debug())).collect();
@@ -33,6 +46,17 @@ impl Session {
 }
 
 impl Circumstance {
+    /// What follows from a record, as a sentence after its reason.
+    pub(super) fn sequel(&self) -> Option<String> {
+        let Self::Renewed(clients) = self else {
+            return None;
+        };
+        Some(match clients[..] {
+            [only] => format!("The timeout of {only}'s session starts anew"),
+            _ => "The timeouts of all sessions start anew".to_owned(),
+        })
+    }
+
     /// The reason that it gives for a record.
     pub(super) fn why(&self, record: &Record) -> Option<String> {
         let who = listed(record.who.as_slice());
@@ -58,6 +82,25 @@ impl Circumstance {
                     record.fact.why()?
                 )
             }
+            Self::Session(session)
+                if matches!(record.fact, Fact::Server(ServerFact::SessionSilent { .. })) =>
+            {
+                format!("it has {}", session.silence())
+            }
+            Self::Replaced(epoch) => gated!(
+                "zab",
+                format!(
+                    "the leader of epoch {epoch} has answered without asking a quorum, although a later epoch has \
+                     begun. So {who}'s next read may be stale"
+                )
+            ),
+            Self::OldSession(owner) => format!(
+                "the znode belongs to {owner}'s old session, and is deleted when that session expires"
+            ),
+            Self::Ahead(client, seen, held) => format!(
+                "{}. {client} has seen zxid {seen}, and {who} has only {held}",
+                record.fact.why()?
+            ),
             Self::Session(_) | Self::Renewed(_) | Self::Link(..) | Self::StillWatching => {
                 return None;
             }

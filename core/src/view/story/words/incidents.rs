@@ -69,6 +69,12 @@ impl Wording<'_> {
                 (format!("{who} catches up from {leader}'s snapshot"), None)
             }
             Detail::Refused(campaign, voters) => defeat(*campaign, voters),
+            Detail::Ahead(client, seen, held) => because(
+                format!("{who} refuses {client}"),
+                &format!(
+                    "{client} has seen zxid {seen}, and no running server has more than {held}"
+                ),
+            ),
             Detail::NoLeader(term, cause) => because(
                 format!("the election of term {term} ends without a leader"),
                 &deadlock(cause),

@@ -21,6 +21,8 @@ pub(crate) mod writes;
 use super::Run;
 use super::record::{Circumstance, Execution, MAX_SEARCHED, Moments, Outcomes};
 use super::rows::{Group, fold, is_told};
+use crate::client::ClientFact;
+use crate::client::recipes::Progress;
 use crate::explain::{Explain, Weight};
 use crate::gist::FactKind;
 use crate::ids::EventId;
@@ -183,7 +185,12 @@ impl<'a> Wording<'a> {
             _ if matches!(circumstance, Some(Circumstance::Stale(..))) => {
                 format!("{} (a stale read)", plain_text.unwrap_or(own_text))
             }
-            _ => plain_text.unwrap_or(own_text),
+            (_, Some(who), _)
+                if self.is_plain && matches!(circumstance, Some(Circumstance::Replaced(_))) =>
+            {
+                format!("{who} syncs with a leader that has been replaced")
+            }
+            _ => plain_text.unwrap_or_else(|| self.with_doubt(own_text, record)),
         };
         let why = match circumstance {
             // A step joins its reason with "because", and a link's new settings are no cause.
@@ -196,6 +203,9 @@ impl<'a> Wording<'a> {
             .or_else(|| reasons::reason(self.world?, record))
             .or(plain_why.unwrap_or(own.why))
             .filter(|_| !is_variant || has_observed_reason(&record.fact));
+        let why = (why.into_iter())
+            .chain(circumstance.and_then(Circumstance::sequel))
+            .reduce(|reason, sequel| format!("{reason}. {sequel}"));
         let is_unsent = matches!(
             circumstance,
             Some(Circumstance::NeverConnected | Circumstance::ClosedUnconnected)
@@ -213,6 +223,19 @@ impl<'a> Wording<'a> {
             ..own
         };
         (self.with_effect(line, record), exact)
+    }
+
+    /// Adds what a lost connection means for a client that has held a lock. A waiter has nothing to lose.
+    fn with_doubt(self, text: String, record: &Record) -> String {
+        match &record.fact {
+            Fact::Client(ClientFact::Recipe {
+                progress: Progress::Unsure,
+                ..
+            }) if self.moments.is_some_and(|all| all.was_holder(record)) => {
+                text + ", and maybe what it held"
+            }
+            _ => text,
+        }
     }
 
     /// Adds to the arrival of a released, delayed or duplicated message what its receiver does, unless the reader sees

@@ -12,9 +12,6 @@ use crate::view::story::record::news::Objection;
 use crate::view::story::record::{Campaign, Session};
 use crate::zookeeper::{Data, ErrorCode, Reply, Request, Response};
 
-/// Why a session expires, as a predicate of the leader.
-pub(super) const SILENCE: &str = "heard nothing from the client for the whole session timeout";
-
 impl Wording<'_> {
     /// What the key moments alone show of the session that a fact ends.
     pub(super) fn session(self, record: &Record) -> Option<Session> {
@@ -25,6 +22,7 @@ impl Wording<'_> {
             is_former: false,
             has_ephemerals: true,
             deleted: Vec::new(),
+            heard_by: None,
         })
     }
 
@@ -36,12 +34,13 @@ impl Wording<'_> {
             }
             (Fact::Server(ServerFact::SessionSilent { .. }), Some(server)) => (
                 format!("{server} proposes to end {}", session?),
-                Some(format!("it has {SILENCE}")),
+                Some(format!("it has {}", session?.silence())),
             ),
             (Fact::Server(ServerFact::SessionExpired { .. }), _) => (
                 format!("{} ends, and {}", session?, session?.deletion()),
                 Some(format!(
-                    "a majority has committed the end of the session. Before that, the leader {SILENCE}"
+                    "a majority has committed the end of the session. Before that, the leader {}",
+                    session?.silence()
                 )),
             ),
             (Fact::Client(ClientFact::Recipe { call, progress, .. }), Some(client)) => {

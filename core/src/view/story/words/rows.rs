@@ -1,6 +1,6 @@
 //! The words of each kind of row, and the headline that comes from them.
 
-use super::plain::{SILENCE, effect_words};
+use super::plain::effect_words;
 use super::{Clauses, acts, recipes, writes};
 use crate::explain::{Explain, Weight};
 use crate::raft::{ElectionReason, RaftFact};
@@ -8,8 +8,8 @@ use crate::sentence::{listed, verb};
 use crate::sim::deed::Deed;
 use crate::sim::{Fact, Record};
 use crate::time::Time;
+use crate::view::story::record::Fate;
 use crate::view::story::record::news::{Detail, Incident};
-use crate::view::story::record::{Circumstance, Fate};
 use crate::view::story::rows::{
     Cause, Group, PhaseRow, Reconnections, RequestRow, Row, Topic, WritesRow,
 };
@@ -30,7 +30,7 @@ impl<'a> Run<'a> {
         };
         let mut inside: Vec<_> = row.inside.iter().map(inner).collect();
         let mut episode = match &row.topic {
-            Topic::Moments(group) => self.moments(group),
+            Topic::Moments(group) => self.moments(group, row.time),
             Topic::Steps(group) => Episode::of(self.wording().row(group)),
             Topic::Incident(incident) => self.incident(row, incident),
             Topic::Phase(phase) => self.phase(row, phase),
@@ -89,15 +89,7 @@ impl<'a> Run<'a> {
             let clients = listed(&row.unnotified);
             format!("{clients} {are} not told: a watch fires once")
         });
-        let circumstance = row.record().and_then(|own| self.outcomes.circumstance(own));
-        let renewal = match circumstance {
-            Some(Circumstance::Renewed(clients)) => Some(match clients[..] {
-                [only] => format!("The timeout of {only}'s session starts anew"),
-                _ => "The timeouts of all sessions start anew".to_owned(),
-            }),
-            _ => None,
-        };
-        let all = own.into_iter().chain(renewal).chain(unnotified);
+        let all = own.into_iter().chain(unnotified);
         all.reduce(|earlier, next| format!("{earlier}. {next}"))
     }
 
@@ -136,8 +128,9 @@ impl<'a> Run<'a> {
         rows.into_iter().map(episode).collect()
     }
 
-    fn moments(self, group: &Group<'a>) -> Episode {
+    fn moments(self, group: &Group<'a>, time: Time) -> Episode {
         let mut row = self.key_wording().row(group);
+        row.line.time = time;
         let incident = self.outcomes.incident(group.first());
         let incident = incident.filter(|incident| !incident.has_own_row());
         let news = incident.map(|incident| news(incident, &group.records, &row.line));
@@ -288,7 +281,7 @@ fn news(incident: &Incident, records: &[&Record], line: &LineView) -> News {
                 [] => format!("{session} has expired"),
                 _ => format!("{session} has expired, and {}", session.deletion()),
             };
-            sentence(&format!("{expiry}: the leader {SILENCE}"))
+            sentence(&format!("{expiry}: the leader {}", session.silence()))
         }
         (_, Some(why)) => sentence(&format!("{}: {why}", line.text)),
     };

@@ -145,7 +145,7 @@ impl Step<'_> {
             Self::Acts(ref all) => return (acts(all), None),
             Self::Facts(ref group) => return facts(run, trace, group),
             Self::Watches(path) => {
-                let (clients, path) = (listed(actors), path.escape_default());
+                let (clients, path) = (listed(actors), path.escape_debug());
                 return (format!("the watches of {clients} on {path} fire"), None);
             }
             Self::Entry(request, entry, stage) => (request, entry, stage),

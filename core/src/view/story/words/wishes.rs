@@ -13,15 +13,15 @@ pub(super) fn of_command(command: &Command) -> Option<(ClientId, String)> {
         Command::Client { client, action } => (*client, of_action(action)?),
         Command::Call { client, call } => (*client, call.wish()),
         Command::ListAll { client, path, .. } => {
-            let path = path.escape_default();
+            let path = path.escape_debug();
             (*client, format!("list every znode below {path}"))
         }
         Command::DeleteAll { client, path } => {
-            let path = path.escape_default();
+            let path = path.escape_debug();
             (*client, format!("delete {path} and every znode below it"))
         }
         Command::RemoveWatchesLocally { client, path, .. } => {
-            let path = path.escape_default();
+            let path = path.escape_debug();
             (*client, format!("forget its watches on {path}"))
         }
         _ => return None,
@@ -32,7 +32,7 @@ fn of_action(action: &ClientAction) -> Option<String> {
     Some(match action {
         ClientAction::Request(operation) => of_request(&Request::from(operation)),
         ClientAction::Recipe(recipe) => recipes::wish(&Call::from(recipe)),
-        ClientAction::Release { path } => format!("release {}", path.escape_default()),
+        ClientAction::Release { path } => format!("release {}", path.escape_debug()),
         ClientAction::Close => "close its session".into(),
         ClientAction::Connect { server } => format!("move to {server}"),
         _ => return None,
@@ -40,7 +40,7 @@ fn of_action(action: &ClientAction) -> Option<String> {
 }
 
 fn of_request(request: &Request) -> String {
-    let path = request.path().map_or("", |path| path).escape_default();
+    let path = request.path().map_or("", |path| path).escape_debug();
     match request {
         Request::Linearizable(read) => of_request(read),
         Request::Exists { watch: true, .. } => format!("watch {path}"),

@@ -270,9 +270,9 @@ impl Call {
 impl fmt::Display for Call {
     /// As the command language writes it.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.name(), self.path.escape_default())?;
+        write!(f, "{} {}", self.name(), self.path.escape_debug())?;
         if let Some(text) = self.data.as_ref().and_then(Data::text) {
-            write!(f, " \"{}\"", text.escape_default())?;
+            write!(f, " \"{}\"", text.escape_debug())?;
         }
         match (self.kind.number(), self.number) {
             (Some(number), Some(count)) => write!(f, " {} {count}", number.word),

@@ -138,14 +138,20 @@ impl Server {
     }
 }
 
-/// What a transaction that nobody here waits for does to its session. What the leader closes by
-/// itself has expired.
+impl ZabTxn {
+    /// Whether the leader closes a session by itself. A client's request to close it has a ticket.
+    pub const fn is_expiry(&self) -> bool {
+        matches!(self.txn, Txn::CloseSession { .. }) && self.ticket.is_none()
+    }
+}
+
+/// What a transaction that nobody here waits for does to its session.
 fn kind_of(txn: &ZabTxn) -> Kind {
     match txn.txn {
         Txn::CreateSession { .. } => Kind::Opens,
         Txn::AttachSession { .. } => Kind::Resumes,
         Txn::CloseSession { .. } => Kind::Closes {
-            expired: txn.ticket.is_none(),
+            expired: txn.is_expiry(),
         },
         _ => Kind::Writes,
     }
