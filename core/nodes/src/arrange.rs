@@ -1,6 +1,8 @@
 //! Sets up what no input leads to at will, for lessons and tests: a given state, a write without a client, an expiry.
 //! It also opens the notes that a replica or a server keeps of one step. A host needs none of this.
 
+use std::sync::Arc;
+
 use crate::base::interface::interface;
 use crate::client::{self, Client, Handshake};
 use crate::concern::Executions;
@@ -8,7 +10,7 @@ use crate::direct::{Numbered, Refusal};
 use crate::ids::{ServerId, SessionId};
 use crate::notes::Notes;
 use crate::random::Bits;
-use crate::server::{ByProtocol, Clocks, Output, Server, ZabTxn};
+use crate::server::{AppliedState, ByProtocol, Clocks, Output, Server, ZabTxn};
 use crate::time::Time;
 use crate::{raft, zab};
 
@@ -26,6 +28,8 @@ interface! {
     trait ArrangeServer for Server {
         fn write_directly(self: &mut Self, clocks: Clocks, random: Bits, write: Numbered, out: &mut Vec<Output>) -> Result<u64, Refusal>;
         fn recall_commit(self: &mut Self, through: raft::Index, out: &mut Vec<Output>);
+        fn applied_state(self: &Self) -> Option<Arc<AppliedState>>;
+        fn recall_state(self: &mut Self, state: Arc<AppliedState>);
         fn write_fuzzy(self: &mut Self, snapshot: zab::Snapshot<ZabTxn>, clocks: Clocks, random: Bits, out: &mut Vec<Output>);
         fn expire_session(self: &mut Self, clocks: Clocks, session: SessionId, out: &mut Vec<Output>);
         fn notes(self: &mut Self) -> ByProtocol<&mut Notes<raft::Check>, &mut Notes<zab::Check>>;

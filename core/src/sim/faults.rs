@@ -286,6 +286,9 @@ impl World {
         }
         self.begin_act();
         self.keep_if_foremost(server);
+        if cfg!(feature = "zab") {
+            self.keep_applied_state(server);
+        }
         let node = &mut self.nodes[server.position()];
         let lost_writes = node.disk.pending().saturating_sub(keep);
         node.disk.crash(keep);

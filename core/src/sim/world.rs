@@ -53,6 +53,8 @@ pub(crate) struct Past {
     pub(super) expired: Vec<crate::ids::SessionId>,
     /// The latest sessions that owned a znode when a leader found them silent, each with its znodes if they are few.
     pub(crate) silent_owners: std::collections::VecDeque<(crate::ids::SessionId, Arc<[Arc<str>]>)>,
+    /// Under Raft: the states that crashed servers would reach again by a long replay.
+    pub(super) applied_states: Vec<(ServerId, Arc<crate::server::AppliedState>)>,
     /// The latest sessions that clients have left behind when they were started again.
     pub(super) former_sessions: Vec<(crate::ids::SessionId, ClientId)>,
     /// Under Zab: the latest prospective leader, if a reconfiguration has named it without an election.

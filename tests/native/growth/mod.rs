@@ -4,7 +4,8 @@ mod bursts;
 
 use quorumscope_core::history::{Narration, Player};
 use quorumscope_core::sim::log_lookups;
-use quorumscope_core::view::{Scope, state_of};
+use quorumscope_core::time::Duration;
+use quorumscope_core::view::{Scope, leader_of, state_of};
 
 use crate::play::{play, run};
 use crate::sample;
@@ -75,4 +76,38 @@ fn a_burst_costs_linear_work_under_zab() {
 #[test]
 fn a_burst_costs_linear_work_under_etcd() {
     assert_linear("etcd");
+}
+
+/// Each crash lengthens the log by the clients' reconnections, and a restarted server needs the state after all of it.
+#[test]
+fn leader_crashes_with_clients_cost_linear_work_under_raft() {
+    let crashes =
+        |count| "crash leader; until leader; restart all; wait 400ms; until leader; ".repeat(count);
+    let work = |entries: usize| {
+        let writes =
+            ("client A set /a x; ".repeat(50) + "until client A idle; ").repeat(entries / 50);
+        let start = format!(
+            "servers 3; until leader; client A create /a; {writes}until client A idle and caught up; {}wait 1ms",
+            crashes(1)
+        );
+        let (mut player, _) = play(&start);
+        let work = count(|| {
+            for _ in 0..5 {
+                let leader = leader_of(player.world()).unwrap();
+                run(&mut player, &format!("crash {leader}"));
+                player.advance(Duration::from_secs(1));
+                run(&mut player, "restart all");
+                player.advance(Duration::from_millis(400));
+            }
+        });
+        let world = player.world();
+        let first = world.nodes()[0].server().unwrap().service();
+        assert!((world.nodes().iter()).all(|node| node.server().unwrap().service() == first));
+        work
+    };
+    let (short, long) = (work(1_100), work(4_400));
+    for (place, measure) in MEASURES.iter().enumerate() {
+        let (short, long) = (short[place], long[place]);
+        assert!(long < 2 * short, "{short} and {long} {measure}");
+    }
 }

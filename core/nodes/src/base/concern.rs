@@ -143,6 +143,12 @@ impl Executions {
         &self.refusals.0
     }
 
+    /// Takes over the refusals and deletions of an earlier life, whose entries are not applied again.
+    pub(crate) fn recall(&mut self, earlier: &Self) {
+        self.refusals = earlier.refusals.clone();
+        self.deletions = earlier.deletions.clone();
+    }
+
     /// Begins to collect the executions of a step.
     pub fn start(&mut self) {
         self.step.0 = Some(Vec::new());

@@ -18,6 +18,8 @@ pub(crate) struct Glance<'a, C: RaftCluster> {
     pub(in crate::check) before: Outline,
     /// What it is like now.
     pub(in crate::check) now: Outline,
+    /// The last applied entry that needs no further look.
+    pub(in crate::check) judged: Index,
     /// The lowest index of its log that was written or removed.
     pub(in crate::check) log_from: Option<Index>,
 }
@@ -101,11 +103,11 @@ impl<'a, C: RaftCluster> Glance<'a, C> {
         log_of::<C>(self.world, self.server)
     }
 
-    /// What the event let the server's service apply.
+    /// What the event let the server's service apply. A long replay of entries that were judged before is left out.
     pub(in crate::check) fn applied(
         &self,
     ) -> impl Iterator<Item = &'a Entry<C::Command>> + use<'a, C> {
-        let first = self.before.applied.next();
+        let first = self.judged.next();
         self.log().range(first, self.now.applied)
     }
 }

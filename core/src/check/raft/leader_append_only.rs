@@ -68,6 +68,7 @@ mod tests {
         };
         let look = |before, now, from| {
             LeaderAppendOnly.check(&Glance::<crate::sim::ZooKeeperOnRaft> {
+                judged: Index::ZERO,
                 world: &world,
                 past: &past,
                 server: ServerId::new(1),

@@ -26,6 +26,9 @@ use glance::Outline;
 pub(super) use glance::{Glance, leaders, log_of};
 pub(super) use past::{Committed, Past, describe};
 
+/// A restarted server applies its entries again. Up to so many are judged again, so that a restart costs a bounded time.
+const SHORT_REPLAY: u64 = 1_000;
+
 trait Invariant {
     const PROPERTY: Property;
 
@@ -74,6 +77,8 @@ invariants! {
 pub(crate) struct Checker<C: RaftCluster> {
     /// Each server as it was at its last check.
     outlines: Vec<Outline>,
+    /// How far each server has ever applied the entries that its log still holds unchanged.
+    applied: Vec<Index>,
     pub(crate) past: Past<C::Command>,
     invariants: Invariants,
 }
@@ -82,6 +87,7 @@ impl<C: RaftCluster> Default for Checker<C> {
     fn default() -> Self {
         Self {
             outlines: Vec::new(),
+            applied: Vec::new(),
             past: Past::default(),
             invariants: Invariants::default(),
         }
@@ -101,6 +107,7 @@ impl<C: RaftCluster> Checker<C> {
         if self.outlines.len() <= server.position() {
             self.outlines
                 .resize(world.nodes().len(), Outline::default());
+            self.applied.resize(world.nodes().len(), Index::ZERO);
         }
         let known = &mut self.outlines[server.position()];
         if *known == now && log_from.is_none() {
@@ -118,7 +125,16 @@ impl<C: RaftCluster> Checker<C> {
         }
         let log = log_of::<C>(world, server);
         self.past.take_in(log, server, before.applied, &now);
+        let ever = &mut self.applied[server.position()];
+        let unchanged = (*ever).min(log_from.map_or(now.last, Index::prev));
+        *ever = unchanged.max(now.applied);
+        let is_long_replay = unchanged.number() > before.applied.number() + SHORT_REPLAY;
         let glance = Glance {
+            judged: if is_long_replay {
+                unchanged
+            } else {
+                before.applied
+            },
             world,
             past: &self.past,
             server,

@@ -1,8 +1,10 @@
 //! How ZooKeeper's servers boot in the world.
 
 use super::HostedServer;
+use crate::arrange::ArrangeServer;
 use crate::ids::{ServerId, SessionId, Zxid};
 use crate::machine::{Durable, Fact};
+use crate::raft;
 use crate::random::Bits;
 use crate::server::{RaftStart, Server, Start, ZabStart};
 use crate::sim::node::Occupant;
@@ -67,6 +69,20 @@ impl World {
         Vec::new()
     }
 
+    /// Keeps the state of a server that is about to crash, so that a run with many restarts does not replay an ever longer
+    /// log. Only where Log Matching holds does an entry's term vouch for the entries before it.
+    pub(in crate::sim) fn keep_applied_state(&mut self, id: ServerId) {
+        let is_sound = self.settings.rules == raft::Rules::default()
+            && self.settings.raft.algorithm.variant.is_none()
+            && !self.past.disturbances.has_wiped_disk
+            && !self.past.has_files
+            && !self.had_liar_at(self.event);
+        let state = self.server(id).and_then(ArrangeServer::applied_state);
+        let states = &mut self.past.applied_states;
+        states.retain(|(own, _)| *own != id && is_sound);
+        states.extend(state.filter(|_| is_sound).map(|state| (id, state)));
+    }
+
     /// Boots the server on a machine from what its disk holds. If it will not start with that, it
     /// stays down.
     pub(in crate::sim) fn boot_zookeeper(&mut self, id: ServerId) {
@@ -87,7 +103,11 @@ impl World {
         let booted = Server::boot(id, settings, start, clocks, random, &mut outputs);
         self.touch(id);
         match booted {
-            Ok(server) => {
+            Ok(mut server) => {
+                let kept = self.past.applied_states.iter().find(|(own, _)| *own == id);
+                if let Some((_, state)) = kept.filter(|_| !self.past.disturbances.has_wiped_disk) {
+                    server.recall_state(state.clone());
+                }
                 let occupant = Occupant::Server(HostedServer::new(server));
                 self.nodes[id.position()].occupant = Some(occupant);
             }

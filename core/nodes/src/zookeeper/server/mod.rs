@@ -30,8 +30,11 @@ mod sides;
 mod tests;
 mod watches;
 
+use std::sync::Arc;
+
 use crate::base::notes::Notes;
 use crate::concern::{self, Executions};
+use crate::digest::Unhashed;
 use crate::ids::{ConnectionId, ServerId};
 use crate::raft::{self, CompactError, Index, Replica};
 use crate::random::Bits;
@@ -48,6 +51,7 @@ pub use io::{ByProtocol, Clocks, Fact, Input, Operator, Output, PeerMessage, Tim
 use leading::Leading;
 use on_raft::majority::LastHeartbeat;
 use on_raft::outbox::Outbox;
+pub use on_raft::replay::AppliedState;
 use on_raft::reports::Reports;
 use on_raft::side::RaftSide;
 pub use on_raft::side::RaftStart;
@@ -134,6 +138,7 @@ pub struct Server {
     clocks: Clocks,
     ticking: bool,
     executions: Executions,
+    recalled: Unhashed<Option<Arc<AppliedState>>>,
     settings: Settings,
 }
 
@@ -194,6 +199,7 @@ impl Server {
             clocks,
             ticking: false,
             executions: Executions::default(),
+            recalled: Unhashed(None),
             settings,
         };
         server.follow_replica(now, random, out);
@@ -432,6 +438,10 @@ impl Server {
 
     /// Applies every entry up to `through`, in order, each exactly once (Raft §5.3).
     fn apply_through(&mut self, now: Time, through: Index, out: &mut Vec<Output>) {
+        // The small WebAssembly module runs no long scripts.
+        if cfg!(feature = "zab") {
+            self.skip_replay(through);
+        }
         let taken_out = self.outbox.taken_out();
         while let ByProtocol::Raft(side) = &mut self.protocol
             && let Some(content) = side.next_to_apply(through)

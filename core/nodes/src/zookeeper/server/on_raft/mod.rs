@@ -3,5 +3,6 @@
 pub(super) mod majority;
 pub(super) mod outbox;
 pub(super) mod reconfiguration;
+pub(super) mod replay;
 pub(super) mod reports;
 pub(super) mod side;

@@ -3,7 +3,7 @@
 use super::outbox::Outbox;
 use crate::ids::{ConnectionId, ServerId};
 use crate::raft::{
-    self, CompactError, Configuration, Content, Durable, Index, Replica, Role, Rules, Snapshot,
+    self, CompactError, Configuration, Content, Durable, Index, Replica, Role, Rules,
 };
 use crate::random::Bits;
 use crate::server::scratch::Scratch;
@@ -199,15 +199,16 @@ impl RaftSide {
             });
         }
         if let Some(snapshot) = installed {
-            self.install(&snapshot);
+            self.restore(snapshot.image.clone(), snapshot.last.index);
             told.installed = true;
         }
         told
     }
 
-    fn install(&mut self, snapshot: &Snapshot<Command>) {
-        self.service = snapshot.image.clone();
-        self.applied = snapshot.last.index;
+    /// Replaces the state by the one after the entry `applied`.
+    pub(super) fn restore(&mut self, service: Service, applied: Index) {
+        self.service = service;
+        self.applied = applied;
         self.awaits_ensemble = None;
     }
 
