@@ -14,6 +14,7 @@ pub(crate) enum Beside {
     Requests,
     Subset,
     Majority,
+    Quiet,
 }
 
 impl Beside {

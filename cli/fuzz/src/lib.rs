@@ -9,6 +9,8 @@
 //! 4. The cluster must bear what happens to a healthy one, such as a silent server: `endurance`.
 //! 5. In one run of three, an operator carries out `procedures`.
 //!
+//! Every second seed then gives the same cluster a `quiet` run, with clients that only wait.
+//!
 //! `small` runs the other systems. Whatever goes wrong is a [`Finding`], with the run as a script that shows it again.
 //! A demand that the real system would fail, too, has an [`Excuse`] instead.
 
@@ -18,6 +20,7 @@ mod faults;
 pub mod millis;
 mod plan;
 pub mod pool;
+mod quiet;
 mod recovery;
 mod requests;
 mod seeds;

@@ -28,7 +28,7 @@ use super::recovery::excuses::{Elections, Excuse, outsider_prevents_repair};
 use super::recovery::{endurance, majority, procedures};
 use super::requests::Requests;
 use super::subset::Subset;
-use super::{Finding, Options, Outcome, Tally, plan, small};
+use super::{Finding, Options, Outcome, Tally, plan, quiet, small};
 
 /// Whether a Raft trace can describe a command.
 type IsTraceable = fn(&Command) -> bool;
@@ -59,7 +59,23 @@ pub(crate) struct Trial {
 /// If a name in [`Options::off`] is no rule's.
 pub fn run_seed(seed: u64, options: &Options) -> Outcome {
     let (trial, end) = run_whole(seed, options);
-    trial.outcome(seed, end.err())
+    let header = trial.recording.header.clone();
+    let mut outcome = trial.outcome(seed, end.err());
+    if outcome.finding.is_none() && has_quiet_run(&header) {
+        let quiet = quiet::run(header).outcome(seed, None);
+        // The seed still counts as one run.
+        outcome.tally.add(&Tally {
+            runs: 0,
+            undecided: 0,
+            ..quiet.tally
+        });
+        outcome.finding = quiet.finding;
+    }
+    outcome
+}
+
+fn has_quiet_run(header: &Header) -> bool {
+    header.seed % 2 == 1 && header.protocol.has(Ability::Znodes)
 }
 
 /// The commands of one seed's run, for tests that replay it.
@@ -67,7 +83,7 @@ pub fn record_seed(seed: u64, options: &Options) -> Recording {
     run_whole(seed, options).0.recording
 }
 
-/// One seed's run as a script.
+/// One seed's run as a script. A finding of its quiet run has a script of its own.
 pub fn script_of_seed(seed: u64, options: &Options) -> String {
     let (mut trial, end) = run_whole(seed, options);
     trial.settle();

@@ -440,7 +440,7 @@ impl Monitor {
             service: services::of(world.settings().protocol).map(|it| (it.checker)()),
             invariants: Invariants::default(),
         };
-        monitor.notices.follow(world);
+        monitor.notices.follow(world, &monitor.history);
         for node in world.nodes() {
             monitor.look_at(world, node.id(), Some(Index::new(1)));
         }
@@ -595,7 +595,7 @@ impl Monitor {
             self.witness(world, &call);
             self.judge(world, &call);
         }
-        for heard in self.notices.follow(world) {
+        for heard in self.notices.follow(world, &self.history) {
             self.notice(world, &heard);
         }
         if let Some(before) = self.recipes.follow(world) {

@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use crate::check::clients::notices::Heard;
+use crate::check::clients::history::{Call, History};
+use crate::check::clients::notices::{Heard, IS_THOROUGH};
 use crate::check::{Clash, Invariant, Property};
 use crate::explain::Rule;
 use crate::ids::ClientId;
 use crate::sorted::SortedMap;
-use crate::zookeeper::EventKind;
+use crate::zookeeper::{ErrorCode, EventKind, Request};
 
 /// The client knows which of its watches wait, with one exception.
 ///
@@ -18,9 +19,24 @@ use crate::zookeeper::EventKind;
 pub(in crate::check) struct ExpectedEvents {
     /// The creations and deletions that clients learned of on reconnecting, until the znode's next event.
     missed: SortedMap<(ClientId, Arc<str>), EventKind>,
+    /// The only event that a new connection may send for a waiting watch of the data, unless the znode is gone. The watch of
+    /// a missing znode waits for its creation.
+    awaited: SortedMap<(ClientId, Arc<str>), EventKind>,
 }
 
 impl ExpectedEvents {
+    /// Records an event, and returns whether a new connection reports the creation of a znode that the watch was set on.
+    fn is_false_creation(&mut self, heard: &Heard) -> bool {
+        let event = &heard.notice.event;
+        if event.kind == EventKind::NodeChildrenChanged {
+            return false;
+        }
+        let awaited = self.awaited.remove(&(heard.client, event.path.clone()));
+        (event.kind, heard.notice.zxid) == (EventKind::NodeCreated, None)
+            && awaited == Some(EventKind::NodeDataChanged)
+            && heard.stat.is_some()
+    }
+
     /// Records an event, and returns whether such a leftover watch at the server can explain it.
     fn track_leftover_watch(&mut self, heard: &Heard) -> bool {
         let event = &heard.notice.event;
@@ -50,10 +66,30 @@ impl Invariant for ExpectedEvents {
         },
     };
 
+    fn judge(&mut self, _history: &History, call: &Call) -> Result<(), Clash> {
+        let request = match &call.request {
+            Some(Request::Linearizable(read)) => read,
+            Some(request) => request,
+            None => return Ok(()),
+        };
+        if let Request::Exists { path, watch: true } | Request::Get { path, watch: true } = request
+            && IS_THOROUGH
+        {
+            let key = (call.id.client, path.clone());
+            if call.reply() == Some(&Err(ErrorCode::NoNode)) {
+                self.awaited.insert(key, EventKind::NodeCreated);
+            } else if self.awaited.get(&key).is_none() {
+                self.awaited.insert(key, EventKind::NodeDataChanged);
+            }
+        }
+        Ok(())
+    }
+
     fn notice(&mut self, heard: &Heard) -> Result<(), Clash> {
         let (client, notice) = (heard.client, &heard.notice);
         let is_leftover = self.track_leftover_watch(heard);
-        if notice.expected || is_leftover {
+        let is_spurious = IS_THOROUGH && (self.is_false_creation(heard) || heard.is_repeated);
+        if !is_spurious && (notice.expected || is_leftover) {
             return check_change(heard);
         }
         let (event, path) = (&notice.event, &notice.event.path);
@@ -103,7 +139,7 @@ fn check_change(heard: &Heard) -> Result<(), Clash> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::check::tests::fixture::{Tale, stat, told};
+    use crate::check::tests::fixture::{NO_NODE, Tale, is_set, stat, told};
     use crate::ids::ServerId;
     use crate::zookeeper::EventKind::{
         NodeChildrenChanged, NodeCreated, NodeDataChanged, NodeDeleted,
@@ -150,9 +186,36 @@ mod tests {
                 server: ServerId::new(1),
                 notice,
                 stat: Some(stat(3, 7, 1)),
+                is_repeated: false,
             };
             let verdict = ExpectedEvents::default().notice(&heard);
             assert_eq!(verdict.is_ok(), is_right, "{heard:?}");
+        }
+    }
+
+    #[test]
+    fn a_repeated_event_and_the_creation_of_a_znode_that_was_there_are_found() {
+        let heard = |kind, zxid, is_repeated| {
+            let mut notice = told("/a", zxid, 6, true);
+            notice.event.kind = kind;
+            Heard {
+                client: ClientId::from_letter('A').unwrap(),
+                server: ServerId::new(1),
+                notice,
+                stat: Some(stat(3, 7, 1)),
+                is_repeated,
+            }
+        };
+        let repeated = heard(NodeDataChanged, Some(7), true);
+        assert!(ExpectedEvents::default().notice(&repeated).is_err());
+        for (reply, is_right) in [(NO_NODE, true), (is_set(3, 0), false)] {
+            let (mut tale, mut events) = (Tale::new(), ExpectedEvents::default());
+            let (path, watch) = ("/a".into(), true);
+            let id = tale.ask('A', Request::Exists { path, watch });
+            tale.answer(id, 6, reply);
+            events.judge(tale.monitor.history(), tale.call(id)).unwrap();
+            let verdict = events.notice(&heard(NodeCreated, None, false));
+            assert_eq!(verdict.is_ok(), is_right);
         }
     }
 

@@ -165,6 +165,8 @@ pub struct History {
     pub(super) edited: OrdSet<Arc<str>>,
     /// The paths for which a client has asked for a list that denies READ to some clients.
     restricted: OrdSet<Arc<str>>,
+    /// Whether a client has asked for a `multi` that names a znode twice, and so may fire the same event twice.
+    pub(super) has_repeating_multi: bool,
 }
 
 impl History {
@@ -290,9 +292,17 @@ impl History {
         }
     }
 
+    /// Notes what excuses a missing event, or a repeated one.
     fn record_restriction(&mut self, request: &Request) {
         match request {
-            Request::Multi(parts) => parts.iter().for_each(|part| self.record_restriction(part)),
+            Request::Multi(parts) => {
+                let paths: OrdSet<Arc<str>> =
+                    parts.iter().filter_map(Request::path).cloned().collect();
+                self.has_repeating_multi |= paths.len() < parts.len();
+                for part in &**parts {
+                    self.record_restriction(part);
+                }
+            }
             Request::Create { path, acl, .. } | Request::SetAcl { path, acl, .. }
                 if !acl.allows(Perms::READ, &Identities::default()) =>
             {

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `history`, `freshness`, `verdict` | what clients asked and were told, and what is to be thought of it |
 //! | `notices`, `recipes` | what clients are told of the znodes that they watch, and what their recipes have come to |
-//! | `owed_events` | the events that must come, because an answer has shown that a watched znode has changed |
+//! | `owed_events`, `persistent_watches` | the events that must come, because an answer has shown that a watched znode has changed |
 //! | `linearizability` | whether one order of the operations explains all answers: judged once, at the end of a run |
 
 mod expected_events;
@@ -18,6 +18,7 @@ mod monotonic_reads;
 pub(super) mod notices;
 mod one_decision;
 mod owed_events;
+mod persistent_watches;
 mod queue_elements;
 mod recipe_duplicates;
 mod recipe_orphans;

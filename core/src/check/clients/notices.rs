@@ -1,10 +1,14 @@
 //! The events of watches that clients were told of, as they come.
 
+use super::history::History;
 use crate::client::{Client, Notice};
 use crate::ids::{ClientId, ServerId};
 use crate::sim::World;
 use crate::sorted::SortedMap;
-use crate::zookeeper::{Stat, path};
+use crate::zookeeper::{EventKind, Stat, path};
+
+/// The small WebAssembly module leaves out the checks of events that no switched rule can fail.
+pub(super) const IS_THOROUGH: bool = cfg!(feature = "zab");
 
 /// An event that a client was told of.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -17,6 +21,8 @@ pub(in crate::check) struct Heard {
     pub(in crate::check) notice: Notice,
     /// The event's znode, if it exists in a state that is at least as new as the event.
     pub(in crate::check) stat: Option<Stat>,
+    /// Whether the client has got this event of this transaction before, although no `multi` explains that.
+    pub(in crate::check) is_repeated: bool,
 }
 
 /// The number of the last event that each client was told of.
@@ -27,7 +33,7 @@ pub(in crate::check) struct Notices {
 
 impl Notices {
     /// What clients were told since the last time.
-    pub(in crate::check) fn follow(&mut self, world: &World) -> Vec<Heard> {
+    pub(in crate::check) fn follow(&mut self, world: &World, history: &History) -> Vec<Heard> {
         let mut heard = Vec::new();
         for (client, node) in world.clients() {
             let process = node.process();
@@ -44,12 +50,25 @@ impl Notices {
                 client,
                 server,
                 stat: stat_after(world, process, &notice),
+                is_repeated: IS_THOROUGH
+                    && !history.has_repeating_multi
+                    && is_repeated(process, &notice),
                 notice,
             }));
             self.last.insert(client, newest);
         }
         heard
     }
+}
+
+/// The end of a session can delete several children of one parent, so only that parent's event may come twice.
+fn is_repeated(client: &Client, notice: &Notice) -> bool {
+    let mut earlier = client
+        .notices()
+        .filter(|other| other.number < notice.number);
+    notice.zxid.is_some()
+        && notice.event.kind != EventKind::NodeChildrenChanged
+        && earlier.any(|other| (other.zxid, &other.event) == (notice.zxid, &notice.event))
 }
 
 /// A server's state only moves on while it keeps a connection. The members' znode can change without a transaction,

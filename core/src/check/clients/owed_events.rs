@@ -114,7 +114,7 @@ impl OwedEvents {
         }
         let mut owed = self.owed.get(&call.id.client).into_iter().flatten();
         if let Some(owed) = owed.find(|owed| owed.is_due(history, call)) {
-            return Err(overtaken(owed, call, zxid));
+            return Err(overtaken(&owed.path, owed.changed, call, zxid));
         }
         let (path, half) = match (request, reply) {
             (Request::Exists { path, watch: true }, Ok(_) | Err(ErrorCode::NoNode))
@@ -231,8 +231,8 @@ impl OwedEvents {
 }
 
 #[cold]
-fn overtaken(owed: &Owed, call: &Call, zxid: Zxid) -> Clash {
-    let (client, path, changed) = (call.id.client, &owed.path, owed.changed);
+pub(super) fn overtaken(path: &str, changed: Zxid, call: &Call, zxid: Zxid) -> Clash {
+    let client = call.id.client;
     Clash {
         what: format!(
             "client {client} is answered as of {zxid}, and has not been told that {path} had changed by {changed}"

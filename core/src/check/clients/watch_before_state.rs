@@ -1,8 +1,9 @@
 //! A client learns of a change before it sees it.
 
 use crate::check::clients::history::{Call, History};
-use crate::check::clients::notices::Heard;
+use crate::check::clients::notices::{Heard, IS_THOROUGH};
 use crate::check::clients::owed_events::OwedEvents;
+use crate::check::clients::persistent_watches::PersistentWatches;
 use crate::check::{Clash, Invariant, Property};
 use crate::explain::Rule;
 
@@ -10,11 +11,15 @@ use crate::explain::Rule;
 #[derive(Clone, Debug, Default)]
 pub(in crate::check) struct WatchBeforeState {
     owed: OwedEvents,
+    persistent: PersistentWatches,
 }
 
 impl WatchBeforeState {
     /// Takes in an operation that has ended, with or without an answer.
     pub(in crate::check) fn follow(&mut self, history: &History, call: &Call) -> Result<(), Clash> {
+        if IS_THOROUGH {
+            self.persistent.follow(history, call)?;
+        }
         self.owed.follow(history, call)
     }
 }
@@ -33,6 +38,9 @@ impl Invariant for WatchBeforeState {
     fn notice(&mut self, heard: &Heard) -> Result<(), Clash> {
         let (client, notice) = (heard.client, &heard.notice);
         self.owed.settle(client, &notice.event);
+        if IS_THOROUGH {
+            self.persistent.settle(heard);
+        }
         let Some(zxid) = notice.zxid.filter(|zxid| *zxid <= notice.seen) else {
             return Ok(());
         };

@@ -86,6 +86,7 @@ impl Tale {
             client: ClientId::from_letter(client).unwrap(),
             server: ServerId::new(2),
             notice,
+            is_repeated: false,
             stat: None,
         };
         let known = self.monitor.violations().len();
