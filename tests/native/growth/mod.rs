@@ -81,28 +81,27 @@ fn a_burst_costs_linear_work_under_etcd() {
 /// Each crash lengthens the log by the clients' reconnections, and a restarted server needs the state after all of it.
 #[test]
 fn leader_crashes_with_clients_cost_linear_work_under_raft() {
-    let crashes =
-        |count| "crash leader; until leader; restart all; wait 400ms; until leader; ".repeat(count);
+    let crash = |player: &mut Player| {
+        let leader = leader_of(player.world()).unwrap();
+        run(player, &format!("crash {leader}"));
+        player.advance(Duration::from_secs(1));
+        run(player, "restart all");
+        player.advance(Duration::from_millis(400));
+    };
     let work = |entries: usize| {
         let writes =
             ("client A set /a x; ".repeat(50) + "until client A idle; ").repeat(entries / 50);
-        let start = format!(
-            "servers 3; until leader; client A create /a; {writes}until client A idle and caught up; {}wait 1ms",
-            crashes(1)
-        );
-        let (mut player, _) = play(&start);
-        let work = count(|| {
-            for _ in 0..5 {
-                let leader = leader_of(player.world()).unwrap();
-                run(&mut player, &format!("crash {leader}"));
-                player.advance(Duration::from_secs(1));
-                run(&mut player, "restart all");
-                player.advance(Duration::from_millis(400));
-            }
-        });
-        let world = player.world();
-        let first = world.nodes()[0].server().unwrap().service();
-        assert!((world.nodes().iter()).all(|node| node.server().unwrap().service() == first));
+        let (mut player, _) = play(&format!(
+            "servers 3; until leader; client A create /a; {writes}until caught up"
+        ));
+        // The first command after a script has a cost of its own, which grows with the script.
+        crash(&mut player);
+        let work = count(|| (0..4).for_each(|_| crash(&mut player)));
+        let servers = player.world().nodes().iter();
+        let states: Vec<_> = servers
+            .map(|node| node.server().unwrap().service())
+            .collect();
+        assert!(states.iter().all(|state| *state == states[0]));
         work
     };
     let (short, long) = (work(1_100), work(4_400));
