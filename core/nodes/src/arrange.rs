@@ -4,15 +4,14 @@
 use std::sync::Arc;
 
 use crate::base::interface::interface;
-use crate::client::{self, Client, Handshake, Purpose};
+use crate::client::{self, Client, Handshake};
 use crate::concern::Executions;
 use crate::direct::{Numbered, Refusal};
 use crate::ids::{ServerId, SessionId};
 use crate::notes::Notes;
 use crate::random::Bits;
-use crate::server::{ByProtocol, Clocks, Output, Server, ZabTxn};
+use crate::server::{AppliedState, ByProtocol, Clocks, Output, Server, ZabTxn};
 use crate::time::Time;
-use crate::zookeeper::Request;
 use crate::{raft, zab};
 
 interface! {
@@ -29,6 +28,8 @@ interface! {
     trait ArrangeServer for Server {
         fn write_directly(self: &mut Self, clocks: Clocks, random: Bits, write: Numbered, out: &mut Vec<Output>) -> Result<u64, Refusal>;
         fn recall_commit(self: &mut Self, through: raft::Index, out: &mut Vec<Output>);
+        fn applied_state(self: &Self) -> Option<Arc<AppliedState>>;
+        fn recall_state(self: &mut Self, state: Arc<AppliedState>);
         fn write_fuzzy(self: &mut Self, snapshot: zab::Snapshot<ZabTxn>, clocks: Clocks, random: Bits, out: &mut Vec<Output>);
         fn expire_session(self: &mut Self, clocks: Clocks, session: SessionId, out: &mut Vec<Output>);
         fn notes(self: &mut Self) -> ByProtocol<&mut Notes<raft::Check>, &mut Notes<zab::Check>>;
@@ -37,10 +38,8 @@ interface! {
 }
 
 interface! {
-    /// Lets a client remove a watch by itself, walk a subtree, or stand in for a program outside.
+    /// Lets a client stand in for a program outside.
     trait ArrangeClient for Client {
-        fn note_local_removal(self: &mut Self, request: Request);
-        fn begin_walk(self: &mut Self, root: Arc<str>, purpose: Purpose, after: u64);
         fn connect_program(self: &mut Self, now: Time, server: ServerId, handshake: Handshake, out: &mut Vec<client::Output>);
         fn disconnect_program(self: &mut Self, now: Time, out: &mut Vec<client::Output>);
     }

@@ -103,7 +103,9 @@ pub enum Impossible {
     OtherLeader(ServerId),
     #[error("{0} cannot take a request: it does not lead, and it knows no leader")]
     UnknownLeader(ServerId),
-    #[error("{0} cannot take a request: it is elected, but has not established its epoch yet")]
+    #[error(
+        "{0} cannot take a request: it is the next leader, but has not established its epoch yet"
+    )]
     EpochNotEstablished(ServerId),
     #[error("{0} cannot take a request: it is handing its leadership over")]
     Transferring(ServerId),
@@ -284,6 +286,9 @@ impl World {
         }
         self.begin_act();
         self.keep_if_foremost(server);
+        if cfg!(feature = "zab") {
+            self.keep_applied_state(server);
+        }
         let node = &mut self.nodes[server.position()];
         let lost_writes = node.disk.pending().saturating_sub(keep);
         node.disk.crash(keep);

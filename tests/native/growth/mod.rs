@@ -4,7 +4,8 @@ mod bursts;
 
 use quorumscope_core::history::{Narration, Player};
 use quorumscope_core::sim::log_lookups;
-use quorumscope_core::view::{Scope, state_of};
+use quorumscope_core::time::Duration;
+use quorumscope_core::view::{Scope, leader_of, state_of};
 
 use crate::play::{play, run};
 use crate::sample;
@@ -75,4 +76,37 @@ fn a_burst_costs_linear_work_under_zab() {
 #[test]
 fn a_burst_costs_linear_work_under_etcd() {
     assert_linear("etcd");
+}
+
+/// Each crash lengthens the log by the clients' reconnections, and a restarted server needs the state after all of it.
+#[test]
+fn leader_crashes_with_clients_cost_linear_work_under_raft() {
+    let crash = |player: &mut Player| {
+        let leader = leader_of(player.world()).unwrap();
+        run(player, &format!("crash {leader}"));
+        player.advance(Duration::from_secs(1));
+        run(player, "restart all");
+        player.advance(Duration::from_millis(400));
+    };
+    let work = |entries: usize| {
+        let writes =
+            ("client A set /a x; ".repeat(50) + "until client A idle; ").repeat(entries / 50);
+        let (mut player, _) = play(&format!(
+            "servers 3; until leader; client A create /a; {writes}until caught up"
+        ));
+        // The first command after a script has a cost of its own, which grows with the script.
+        crash(&mut player);
+        let work = count(|| (0..4).for_each(|_| crash(&mut player)));
+        let servers = player.world().nodes().iter();
+        let states: Vec<_> = servers
+            .map(|node| node.server().unwrap().service())
+            .collect();
+        assert!(states.iter().all(|state| *state == states[0]));
+        work
+    };
+    let (short, long) = (work(1_100), work(4_400));
+    for (place, measure) in MEASURES.iter().enumerate() {
+        let (short, long) = (short[place], long[place]);
+        assert!(long < 2 * short, "{short} and {long} {measure}");
+    }
 }

@@ -30,8 +30,11 @@ mod sides;
 mod tests;
 mod watches;
 
+use std::sync::Arc;
+
 use crate::base::notes::Notes;
 use crate::concern::{self, Executions};
+use crate::digest::Unhashed;
 use crate::ids::{ConnectionId, ServerId};
 use crate::raft::{self, CompactError, Index, Replica};
 use crate::random::Bits;
@@ -39,7 +42,7 @@ use crate::report::Report;
 use crate::sorted::SortedMap;
 use crate::time::{Duration, Time};
 use crate::zab::{self, RestartError};
-use crate::zookeeper::{self, Command, ErrorCode, Service, SessionId, WatchTable};
+use crate::zookeeper::{self, Command, ErrorCode, Service, SessionId, WatchTable, Zxid};
 
 pub use crate::raft::ReadsOutline;
 use connection::{Connection, Serving};
@@ -48,6 +51,7 @@ pub use io::{ByProtocol, Clocks, Fact, Input, Operator, Output, PeerMessage, Tim
 use leading::Leading;
 use on_raft::majority::LastHeartbeat;
 use on_raft::outbox::Outbox;
+pub use on_raft::replay::AppliedState;
 use on_raft::reports::Reports;
 use on_raft::side::RaftSide;
 pub use on_raft::side::RaftStart;
@@ -75,9 +79,10 @@ use under_zab;
 pub struct Settings {
     /// The replica's settings.
     pub replica: ByProtocol<raft::Settings, zab::Settings>,
-    /// The unit of session timeouts: they are granted between 2 and 20 ticks, and expiry is
-    /// checked once a tick.
+    /// The unit of session timeouts. Sessions expire only at whole ticks.
     pub tick: Duration,
+    /// The shortest and the longest session timeout that the server grants. ZooKeeper's defaults are 2 and 20 ticks.
+    pub session_timeouts: (Duration, Duration),
     /// How often the leader looks for containers and znodes that nothing keeps any more.
     pub sweep: Duration,
     /// The credential, `user:password`, of the superuser, which bypasses all access control lists.
@@ -133,6 +138,7 @@ pub struct Server {
     clocks: Clocks,
     ticking: bool,
     executions: Executions,
+    recalled: Unhashed<Option<Arc<AppliedState>>>,
     settings: Settings,
 }
 
@@ -193,6 +199,7 @@ impl Server {
             clocks,
             ticking: false,
             executions: Executions::default(),
+            recalled: Unhashed(None),
             settings,
         };
         server.follow_replica(now, random, out);
@@ -404,7 +411,7 @@ impl Server {
         // read-only clients must reconnect to be served by the ensemble.
         let reason = match (self.leader, leader) {
             (Some(former), _) if former == self.id() && !leads => CloseReason::NoLongerLeads,
-            (_, None) => CloseReason::NoLeader,
+            (_, None) => self.protocol.lack_of_leader(),
             (None, Some(_)) => CloseReason::LeaderFound,
             (Some(former), Some(new)) if former != new => CloseReason::LeaderChanged,
             (Some(_), Some(_)) => self.dismissal.unwrap_or(CloseReason::BackWithMajority),
@@ -431,6 +438,10 @@ impl Server {
 
     /// Applies every entry up to `through`, in order, each exactly once (Raft §5.3).
     fn apply_through(&mut self, now: Time, through: Index, out: &mut Vec<Output>) {
+        // The small WebAssembly module runs no long scripts.
+        if cfg!(feature = "zab") {
+            self.skip_replay(through);
+        }
         let taken_out = self.outbox.taken_out();
         while let ByProtocol::Raft(side) = &mut self.protocol
             && let Some(content) = side.next_to_apply(through)
@@ -577,6 +588,11 @@ impl Server {
             ByProtocol::Raft(side) => side.applied().number(),
             ByProtocol::Zab(side) => side.service().last_zxid().number(),
         }
+    }
+
+    /// The zxid with which it compares a handshake. It refuses a client that has seen a later one.
+    pub fn last_processed(&self) -> Zxid {
+        self.protocol.last_processed()
     }
 
     /// This server.
