@@ -116,6 +116,7 @@ impl Host {
         let settings = client::Settings {
             servers: IDS.to_vec(),
             first: self.leader(),
+            shuffle: Some(Random::new(self.random.draw(), Stream::Workload)),
             timeout: SESSION_TIMEOUT,
             tick: TICK,
             read_only: false,

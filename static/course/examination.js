@@ -10,7 +10,7 @@ const { ASSIGNMENT } = Attempt;
 const NOUN = ASSIGNMENT ? "number" : "examination";
 const SEEDS = 32;
 // The same as `history::BEHAVIOUR` in the core.
-const BEHAVIOUR = 18;
+const BEHAVIOUR = 19;
 // The last behaviour whose stored attempts do not name it.
 const LAST_UNNAMED_BEHAVIOUR = 14;
 // The units of time that a script is written with, in milliseconds.
@@ -56,7 +56,8 @@ function draw(pool, { number, answers }) {
 }
 
 /**
- * Adds a behaviour to the header of each run in a question's block. The same as `pin_behaviour` in `cli/src/grading/assignment`.
+ * Adds a behaviour to the header of each run in a question's block, with the effect of `Player::open_as_handed_in`. The page
+ * reopens a run from its text, so the text must name the behaviour.
  * @param {string} block
  * @param {number} behaviour
  */

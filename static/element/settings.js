@@ -10,7 +10,7 @@ export const HEADER = [
   "observers", "init-limit", "sync-limit", "finalize-wait", "resend", "connect-retry", "connect-attempts",
   "max-time-to-wait-for-epoch", "committed-log", "log-sync-limit", "snap-count", "snapshots-kept", "counter-limit", "reconfig",
   "bandwidth", "disk-bandwidth", "quorum-sync", "quick-reconnect", "behaviour-14", "behaviour-16", "no-op", "variant", "fast-backtracking",
-  "lock-timeouts",
+  "lock-timeouts", "shuffle-servers", "ignore-outsiders", "majority-timeout",
   "successors", "founders", "virtual-nodes", "fingers", "stabilize", "peer-timeout",
   "session-lease", "max-session-lease", "busy-sessions", "grace-period", "max-lock-delay", "idle-timeout", "ephemeral-wait", "paper-times",
   "alpha", "master-lease", "boost-every",

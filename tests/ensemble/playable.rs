@@ -14,7 +14,7 @@ use crate::scripts::Source;
 use crate::simulated::Simulated;
 
 /// The settings that reach the real servers.
-const SETTINGS: [&str; 10] = [
+const SETTINGS: [&str; 11] = [
     "tick",
     "session-timeout",
     "latency",
@@ -25,6 +25,7 @@ const SETTINGS: [&str; 10] = [
     "committed-log",
     "log-sync-limit",
     "reconfig",
+    "shuffle-servers",
 ];
 
 /// The settings that only the run under Raft gets.

@@ -3,6 +3,7 @@
 use std::fs;
 
 use quorumscope_core::ids::ClientId;
+use quorumscope_core::time::Time;
 
 use crate::play::{assert_passes, play};
 use crate::sample;
@@ -68,6 +69,58 @@ fn the_cases_about_sessions_and_watches_hold_for_other_seeds() {
         for seed in sample::size(100..102, 100..150) {
             assert_passes(&format!("seed {seed}; {}", lines.join("; ")));
         }
+    }
+}
+
+/// The servers of nine that a client with a session tries, one after the other, while all of them are down.
+fn attempts(header: &str, lines: &str, letter: char) -> Vec<u16> {
+    let crashes: String = (1..=9)
+        .flat_map(|number| ["; crash S".into(), number.to_string()])
+        .collect();
+    let (player, _) = play(&format!(
+        "servers 9; {header}; until leader; wait 100ms; client {letter} open S1; until client {letter} connected; {lines}{crashes}"
+    ));
+    let (mut world, mut tried) = (player.world().clone(), vec![1]);
+    while tried.len() < 18 {
+        world.step_until(Time::from_millis(60_000)).unwrap();
+        let client = world.client(ClientId::from_letter(letter).unwrap());
+        tried.push(client.unwrap().process().server().number());
+        tried.dedup();
+    }
+    tried
+}
+
+#[test]
+fn each_client_tries_the_servers_in_an_order_of_its_own_unless_it_is_given_one() {
+    let by_number: Vec<_> = (1..=9).cycle().take(18).collect();
+    let orders = [("seed 1", 'A'), ("seed 1", 'B'), ("seed 2", 'A')];
+    let orders = orders.map(|(seed, letter)| attempts(seed, "wait 1ms", letter));
+    for (place, order) in orders.iter().enumerate() {
+        assert!(*order != by_number && !orders[..place].contains(order));
+        assert_eq!(order[..9], order[9..]);
+        assert!((1..=9).all(|number| order.contains(&number)));
+    }
+    for header in ["set shuffle-servers off", "behaviour 18"] {
+        assert_eq!(attempts(header, "wait 1ms", 'A'), by_number);
+    }
+    let written = attempts("seed 1", "client A servers S7 S1 S4", 'A');
+    assert_eq!(written, [1, 4, 7].repeat(6));
+}
+
+#[test]
+fn a_server_without_a_majority_serves_on_for_three_ticks_or_heartbeats() {
+    for (header, millis) in [
+        ("seed 1", 300),
+        ("set heartbeat 200ms", 600),
+        ("set majority-timeout 1s", 1_000),
+        ("behaviour 18", 3_000),
+    ] {
+        assert_passes(&format!(
+            "servers 3; set election-timeout 2s..3s; {header}; timeout S1; until S1 leader and caught up; \
+             client A open S1 timeout 2s; wait 1s; partition S1 A | S2 S3; pause S2; pause S3; \
+             wait {}ms; expect client A at S1; until client A disconnected within 450ms",
+            millis - 220
+        ));
     }
 }
 

@@ -102,7 +102,7 @@ fn a_write_can_arrive_after_its_client_has_given_up_or_died() {
 #[test]
 fn a_late_write_has_no_effect_once_its_session_has_moved_or_expired() {
     for steps in [
-        "cut A S1; client A set /a old; until client A at S2; client A set /a new; until client A idle",
+        "cut A S1; client A set /a old; until client A at S2 or client A at S3; client A set /a new; until client A idle",
         "isolate A; client A set /a old; client B set /a new; wait 3s",
     ] {
         passes_in_a_session(&format!(
@@ -138,7 +138,7 @@ fn a_handshake_that_its_client_has_given_up_never_arrives() {
             let opens = format!("{header}; {SESSION}; {fault}; client C open S1 timeout 2s");
             assert_eq!(waiting_after(&format!("{opens}; wait 50ms")), ["Connect"]);
             assert_eq!(
-                waiting_after(&format!("{opens}; until client C at S2")),
+                waiting_after(&format!("{opens}; until client C connected")),
                 [""; 0]
             );
         }

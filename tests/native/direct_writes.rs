@@ -326,7 +326,10 @@ fn a_crash_is_suggested_only_until_the_request_has_left() {
 
 #[test]
 fn a_clients_write_that_was_overwritten_is_seen_to_return() {
-    let mut player = after("raft", "client A open S1 timeout 2s; until client A idle");
+    let mut player = after(
+        "raft",
+        "client A open S1 timeout 2s; client A servers S1 S2 S3 S4 S5; until client A idle",
+    );
     act(
         &mut player,
         "partition leader-in-minority; client A create /left; timeout S5; wait 150ms",

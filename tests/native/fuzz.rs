@@ -24,12 +24,13 @@ fn a_cluster_that_recovers_slowly_for_a_good_reason_is_not_called_stuck() {
 }
 
 #[test]
-fn a_session_that_ends_during_four_refusals_is_excused() {
+fn a_session_that_ends_at_a_second_silent_server_is_excused() {
     let options = Options {
         protocol: Protocol::Zab,
+        servers: Some(9),
         ..Options::default()
     };
-    let outcome = run_seed(1_643, &options);
+    let outcome = run_seed(293, &options);
     assert_eq!(outcome.finding.map(|finding| finding.what), None);
     assert_eq!(outcome.tally.excused, 1);
 }

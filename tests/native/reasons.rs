@@ -143,7 +143,7 @@ fn each_error_of_a_client_has_its_own_reason() {
 fn only_the_first_attempt_at_an_unreachable_server_has_a_row() {
     for protocol in ["raft", "zab"] {
         let told = rows(&format!(
-            "protocol {protocol}; until leader; wait 200ms; client A open S1; until client A connected; cut A S1; cut A S2; cut A S3; cut A S4; wait 3s"
+            "protocol {protocol}; set shuffle-servers off; until leader; wait 200ms; client A open S1; until client A connected; cut A S1; cut A S2; cut A S3; cut A S4; wait 3s"
         ));
         assert!(
             told.contains("A tries the unreachable server S2."),
@@ -156,7 +156,7 @@ fn only_the_first_attempt_at_an_unreachable_server_has_a_row() {
 #[test]
 fn the_story_names_the_majoritys_clients_that_try_the_minority() {
     let told = rows(
-        "servers 9; seed 5; at 288.413ms client A open timeout 2s; at 307.718ms client B open timeout 2s; at 326.883ms client C open timeout 2s; at 348.216ms client D open timeout 2s; at 536.568ms partition S1 S2 S3 S4 C | S5 S6 S7 S8 S9 A B D; wait 3s",
+        "servers 9; seed 5; set shuffle-servers off; at 288.413ms client A open timeout 2s; at 307.718ms client B open timeout 2s; at 326.883ms client C open timeout 2s; at 348.216ms client D open timeout 2s; at 536.568ms partition S1 S2 S3 S4 C | S5 S6 S7 S8 S9 A B D; wait 3s",
     );
     assert!(
         told.contains("D tries the unreachable server S1.") && !told.contains("B tries"),

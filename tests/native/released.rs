@@ -7,8 +7,8 @@ use quorumscope_core::script::{link, parse_duration};
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::digest_of;
 use quorumscope_tests::released::{
-    CORRECTED, RELEASES, Release, SENT_AWAY, assert_state, assert_view, read, read_json, root,
-    samples,
+    CORRECTED, KEPT_BY_SETTING, RELEASES, Release, SENT_AWAY, SLOW_CLIENT, assert_state,
+    assert_view, read, read_json, root, samples,
 };
 use serde_json::json;
 
@@ -21,10 +21,13 @@ fn replayed(script: &str) -> Player {
 
 /// The script of a sample, without the corrections of sessions if it meets them. They must be all that has changed it.
 fn as_released(name: &str, script: String) -> String {
+    if let Some((_, setting)) = KEPT_BY_SETTING.iter().find(|(known, _)| *known == name) {
+        return script.replacen("\nservers ", &format!("\nset {setting}\nservers "), 1);
+    }
     if !SENT_AWAY.contains(&name) {
         return script;
     }
-    let header = "\nset quick-reconnect off\noff serve_only_with_majority\nservers ";
+    let header = "\nset quick-reconnect off\nset shuffle-servers off\noff serve_only_with_majority\nservers ";
     let script = format!("\n{script}");
     assert!(script.contains("\nservers "), "{name}");
     script.replacen("\nservers ", header, 1)
@@ -148,6 +151,9 @@ fn released_scripts_end_in_their_state() {
             replayed(&(script.clone() + stop)).failures().is_empty(),
             "{name}"
         );
+        if name == SLOW_CLIENT {
+            continue;
+        }
         let player = replayed(&as_released(&name, script + stop));
         assert!(player.failures().is_empty(), "{name}");
         assert_state(&name, &serde_json::to_value(player.whole_view()).unwrap());

@@ -38,6 +38,52 @@ fn stale_read(before: &str, after: &str) -> Player {
 
 const NEW_WRITE: &str = "client A open leader timeout 2s; client A set /x new; until client A idle";
 
+/// A holds an ephemeral znode at S1, which is then cut off from the other servers.
+const HOLDER_IS_CUT_OFF: &str = "timeout S3; until S3 leader and caught up; wait 500ms; client A open S1; \
+    client A create /a ephemeral; until client A idle; wait 500ms; partition S1 A | S2 S3; wait 3s";
+
+#[test]
+fn a_promise_that_the_settings_cannot_keep_gets_a_warning_and_is_not_decided() {
+    let outcome = |settings: &str| {
+        let player = checked(&format!(
+            "servers 3; set election-timeout 2s..4s; {settings}; {HOLDER_IS_CUT_OFF}; end 9s"
+        ));
+        (player.warnings(), doubts(&player))
+    };
+    let (warnings, doubts) = outcome("set heartbeat 450ms");
+    assert_eq!(doubts, [("timely_disconnects", Doubt::Timing)]);
+    let [warning] = &warnings[..] else {
+        panic!("{warnings:?}");
+    };
+    assert!(warning.contains("`timely_disconnects`"), "{warning}");
+    assert!(warning.contains("`session-timeout` of 2763ms"), "{warning}");
+    assert_eq!(outcome("set heartbeat 50ms"), (vec![], vec![]));
+}
+
+#[test]
+fn only_a_script_whose_clients_are_at_risk_is_warned() {
+    for (script, is_warned) in [
+        ("protocol zab\nset sync-limit 5", true),
+        ("protocol zab\nset sync-limit 5\nwait 1s", false),
+        ("protocol zab\nset sync-limit 5\nclient A create /a", true),
+        (
+            "protocol zab\nset sync-limit 5\nclient A open timeout 2s\nclient A create /a",
+            false,
+        ),
+        ("set session-timeout 300ms\nclient A open", true),
+        ("set loss 5%", false),
+        ("set loss 5%\nclient A open", true),
+        ("protocol etcd\nset loss 5%\nclient A open", false),
+    ] {
+        let warnings = Player::open(script).unwrap().warnings().concat();
+        assert_eq!(
+            warnings.contains("timely_disconnects"),
+            is_warned,
+            "{script}"
+        );
+    }
+}
+
 #[test]
 fn a_stale_read_is_found_among_committed_and_lost_requests() {
     for (committed, lost) in [(9, 0), (100, 0), (20, 20)] {

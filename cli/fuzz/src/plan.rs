@@ -251,24 +251,31 @@ fn hardware(settings: &mut Vec<Setting>, dice: &mut Dice) {
         settings.push(Setting::QuorumSync(true));
     }
     let strict = dice.percent(20);
-    for setting in settings {
+    for setting in &mut *settings {
         if *setting == Setting::PreVote(PreVote::On) && strict {
             *setting = Setting::PreVote(PreVote::Strict);
         }
     }
+    if dice.percent(10) {
+        settings.push(Setting::IgnoreOutsiders(false));
+    }
+    if dice.percent(10) {
+        settings.push(Setting::ShuffleServers(false));
+    }
 }
 
-/// Every combination of pre-vote, check-quorum and leases that can work.
+/// Every combination of pre-vote, check-quorum and leases that can work. Most runs get the first two, because without them
+/// a lasting fault of one server can excuse the others from all progress.
 fn elections(settings: &mut Vec<Setting>, dice: &mut Dice) {
-    settings.push(Setting::PreVote(if dice.percent(50) {
+    settings.push(Setting::PreVote(if dice.percent(88) {
         PreVote::On
     } else {
         PreVote::Off
     }));
-    let check_quorum = dice.percent(60);
+    let check_quorum = dice.percent(88);
     settings.push(Setting::CheckQuorum(check_quorum));
     let drift = Percent::from_ppm(dice.one(&DRIFTS) * 10_000);
-    if dice.percent(60) && check_quorum {
+    if dice.percent(45) && check_quorum {
         settings.push(Setting::LeaseReads(true));
         settings.push(Setting::MaxDrift(drift));
     }

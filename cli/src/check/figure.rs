@@ -73,10 +73,11 @@ impl Remarks {
     }
 }
 
-/// Runs a figure of a page in `folder`; none if it cannot run.
+/// Runs a figure of a page in `folder`; none if it cannot run. A hand-in of an earlier release gives the `behaviour`.
 pub(super) fn run(
     figure: &Figure,
     folder: &Path,
+    behaviour: Option<u32>,
     mistakes: &mut Vec<Mistake>,
     remarks: &mut Remarks,
 ) -> Option<Runs> {
@@ -92,7 +93,7 @@ pub(super) fn run(
         Some(fetched) => fetched.as_ref()?,
         None => &figure.script,
     };
-    let script = &first_run(script, figure, mistakes);
+    let script = &first_run(script, figure, behaviour, mistakes);
     let protocol = figure.setting("protocol").map_or_else(
         || {
             script::parse(script.text()).map_or_else(
@@ -150,14 +151,19 @@ pub(super) fn run(
         mistakes.push(Mistake::new(words.start(), what));
     }
     let shift = source.lines().count() - script.text().lines().count();
-    let end = run_script(&source, script, shift, figure.at, mistakes)?;
+    let end = run_script(&source, behaviour, script, shift, figure.at, mistakes)?;
     remarks.add(&end, script, shift, figure.at);
-    let start = meet(figure, &source, mistakes)?;
+    let start = meet(figure, &source, behaviour, mistakes)?;
     Some(Runs { start, end, source })
 }
 
 /// Checks the further runs of a figure, and returns the script of its first.
-fn first_run(script: &Passage, figure: &Figure, mistakes: &mut Vec<Mistake>) -> Passage {
+fn first_run(
+    script: &Passage,
+    figure: &Figure,
+    behaviour: Option<u32>,
+    mistakes: &mut Vec<Mistake>,
+) -> Passage {
     let runs = figure::runs(script.text());
     if runs[0].1 == script.text() {
         return script.clone();
@@ -177,9 +183,9 @@ fn first_run(script: &Passage, figure: &Figure, mistakes: &mut Vec<Mistake>) -> 
         mistakes.push(Mistake::new(figure.at, what));
     }
     for (name, source) in runs.iter().take(figure::MAX_RUNS).skip(1) {
-        if run_script(source, script, 0, figure.at, mistakes).is_some() {
+        if run_script(source, behaviour, script, 0, figure.at, mistakes).is_some() {
             let mut own = Vec::new();
-            meet(figure, source, &mut own);
+            meet(figure, source, behaviour, &mut own);
             mistakes.extend(own.into_iter().map(|Mistake { at, what }| {
                 Mistake::new(at, format!("In the run “{name}”: {what}"))
             }));
@@ -198,12 +204,13 @@ fn first_run(script: &Passage, figure: &Figure, mistakes: &mut Vec<Mistake>) -> 
 /// Runs a script to its end. The lines of `source` are those of `script`, behind `shift` others.
 fn run_script(
     source: &str,
+    behaviour: Option<u32>,
     script: &Passage,
     shift: usize,
     at: usize,
     mistakes: &mut Vec<Mistake>,
 ) -> Option<Player> {
-    let mut run = match Player::open(source) {
+    let mut run = match Player::open_as_handed_in(source, behaviour) {
         Ok(run) => run,
         Err(errors) => {
             mistakes.extend(script_mistakes(script, &errors, shift, at));
@@ -231,8 +238,13 @@ fn run_script(
 }
 
 /// Lets a run come to its start.
-fn meet(figure: &Figure, source: &str, mistakes: &mut Vec<Mistake>) -> Option<Player> {
-    let mut run = Player::open(source).ok()?;
+fn meet(
+    figure: &Figure,
+    source: &str,
+    behaviour: Option<u32>,
+    mistakes: &mut Vec<Mistake>,
+) -> Option<Player> {
+    let mut run = Player::open_as_handed_in(source, behaviour).ok()?;
     let start = figure.setting("start");
     let written = start.map_or("", Passage::text);
     if let Err(why) = figure::reach(&mut run, source, written) {

@@ -98,14 +98,12 @@ pub(super) fn check(
             .map_or_else(|| place_of(text, at), |source| source.place(at))
             .0
     }));
-    let mut runs = Vec::new();
     let mut remarks = Remarks {
         warnings,
         ..Remarks::default()
     };
-    for figure in &document.figures {
-        runs.push(figure::run(figure, folder, &mut mistakes, &mut remarks));
-    }
+    let run = |figure| figure::run(figure, folder, None, &mut mistakes, &mut remarks);
+    let runs: Vec<_> = document.figures.iter().map(run).collect();
     let mut judged = judge_questions(&document, &runs, &mut mistakes);
     let notes = judged.iter().flat_map(|(_, judged)| judged.notes());
     remarks.warnings.extend(command_warnings(&document, &runs));

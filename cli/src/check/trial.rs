@@ -22,8 +22,9 @@ pub(crate) struct Trial {
 }
 
 impl Trial {
-    /// Runs the lines of a block that has both a script and a question. The error is the first mistake.
-    pub(crate) fn of(block: &str) -> Result<Self, String> {
+    /// Runs the lines of a block that has both a script and a question. A hand-in of an earlier release gives the
+    /// `behaviour`. The error is the first mistake.
+    pub(crate) fn of(block: &str, behaviour: Option<u32>) -> Result<Self, String> {
         let text = format!("~~~~~~~~quorumscope\n{block}\n~~~~~~~~\n");
         let mut document = Document::read(&text, 0, Format::Markdown);
         let (Some(figure), Some((question, _))) =
@@ -32,7 +33,13 @@ impl Trial {
             return Err("It has no figure.".to_owned());
         };
         let mistakes = &mut document.mistakes;
-        let runs = figure::run(&figure, Path::new("."), mistakes, &mut Remarks::default());
+        let runs = figure::run(
+            &figure,
+            Path::new("."),
+            behaviour,
+            mistakes,
+            &mut Remarks::default(),
+        );
         let start = runs.map(|runs| runs.start);
         let judged = question::judge(&question, start.as_ref(), mistakes);
         let Some(start) = start.filter(|_| mistakes.is_empty()) else {

@@ -162,9 +162,10 @@ impl Writer {
                 );
                 self.sent.extend(original.map(|original| (copy, original)));
                 self.next_message += 1;
-            } else if let Fact::Raft(RaftFact::Campaign(CampaignFact::Ignored {
-                candidate, ..
-            })) = record.fact
+            } else if let Fact::Raft(RaftFact::Campaign(
+                CampaignFact::Ignored { candidate, .. }
+                | CampaignFact::IgnoredOutsider { candidate },
+            )) = record.fact
                 && let Some(Endpoint::Server(voter)) = record.who
             {
                 self.running

@@ -302,7 +302,7 @@ fn story_without(switch: &str) -> Option<(String, &'static str)> {
             "quorum_commits",
         ),
         "commit_bound_by_new_entries" => (
-            "set batch 1\nset quick-reconnect off\noff serve_only_with_majority\n".to_owned()
+            "set batch 1\nset quick-reconnect off\nset shuffle-servers off\noff serve_only_with_majority\n".to_owned()
                 + &three(
                     "client A open S1\nuntil client A connected\npartition S1 A | S2 S3\n\
                    client A create /x\nuntil S2 committed 3\nheal all\nwait 200ms",

@@ -4,6 +4,7 @@ use std::fmt;
 
 use serde::Serialize;
 
+use super::service::{ExpiryNeedsMajority, TimelyDisconnects, TimelyRemovals};
 use super::{Invariant, Linearizability, Monitor, Property, Violations};
 use crate::ids::EventId;
 use crate::sim::World;
@@ -20,6 +21,8 @@ pub enum Doubt {
     IncompleteHistory,
     /// The check needs entries that had left the logs before it could read them.
     UnseenEntries,
+    /// A promise that depends on time was not kept, under settings or faults for which ZooKeeper does not make it.
+    Timing,
 }
 
 impl fmt::Display for Doubt {
@@ -31,6 +34,9 @@ impl fmt::Display for Doubt {
                 "the history lacks its oldest operations, or the writes of the load"
             }
             Self::UnseenEntries => "some committed entries were gone before the check saw them",
+            Self::Timing => {
+                "the run's timeouts, links, disks or clocks are outside the bounds that this promise assumes"
+            }
         })
     }
 }
@@ -52,6 +58,24 @@ impl Monitor {
     pub(crate) fn doubt(&self, name: &str, event: EventId) -> Option<Doubt> {
         if name == Linearizability::PROPERTY.name {
             return self.invariants.linearizability.doubt(event);
+        }
+        let invariants = &self.invariants;
+        let timed = [
+            (
+                ExpiryNeedsMajority::PROPERTY,
+                invariants.expiry_needs_majority.unjudged,
+            ),
+            (
+                TimelyDisconnects::PROPERTY,
+                invariants.timely_disconnects.unjudged,
+            ),
+            (
+                TimelyRemovals::PROPERTY,
+                invariants.timely_removals.unjudged,
+            ),
+        ];
+        if let Some((_, unjudged)) = timed.iter().find(|(property, _)| property.name == name) {
+            return unjudged.doubt(event);
         }
         let mut unseen = self.violations.2.iter();
         let has_missed = unseen.any(|(property, since)| *property == name && *since <= event);

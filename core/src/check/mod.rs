@@ -68,6 +68,7 @@ pub use clients::verdict::Verdict;
 pub(crate) use damage::{Damage, DamageKind, Item};
 pub use doubt::Doubt;
 pub use lost::lost_without;
+pub(crate) use service::TimingGap;
 
 /// A property that did not hold: two facts that cannot both be.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -232,6 +232,8 @@ fn reach_before_the_script_waits(
     };
     let (done, _) = player.progress();
     let mut script = script::parse(source).map_err(|errors| errors.to_string())?;
+    // The header of the run also has the settings that a hand-in's behaviour implies.
+    script.header = player.header().clone();
     let begun = player.now();
     let value = step.clone();
     script.steps.insert(done, Located { line: 0, value });

@@ -17,7 +17,7 @@ const LAST_SAMPLED: u32 = 11;
 /// Under those rules, an assignment's goal with a span is looked at after each of so many parts of that span.
 const SAMPLES: u64 = 10;
 
-/// The lines that `behaviour 17 question` adds to a set-up. The student's recording from that release lacks them.
+/// The lines that a hand-in of behaviour 17 adds to a set-up. The student's recording from that release lacks them.
 const KEPT_ANSWERS: [&str; 2] = ["set quick-reconnect off", "off serve_only_with_majority"];
 
 /// What a task is part of.
@@ -64,12 +64,9 @@ impl Goal {
     /// Marks a recording. `setup` is the recording of the run as the student met it.
     pub fn mark(&self, paper: Paper, setup: &str, recording: &str) -> TaskMark {
         // The student has solved the task with the sessions of the recording's release.
-        let line_of_question = |line: &str| match line.strip_prefix("behaviour ") {
-            Some(number) => format!("behaviour {number} question\n"),
-            None => format!("{line}\n"),
-        };
-        let replayed: String = recording.lines().map(line_of_question).collect();
-        let Ok(mut run) = Player::open(&replayed) else {
+        let opened = Player::open(recording)
+            .and_then(|run| Player::open_as_handed_in(recording, run.header().behaviour));
+        let Ok(mut run) = opened else {
             return TaskMark::Unreadable;
         };
         let (start, behaviour) = (end_of(setup), run.header().behaviour);

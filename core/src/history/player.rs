@@ -152,12 +152,21 @@ pub struct Player {
 impl Player {
     /// Opens a script; an empty text is the default cluster. Nothing has happened yet.
     pub fn open(text: &str) -> Result<Self, Errors> {
-        Self::open_with(text, &[])
+        Self::open_with(text, None, &[])
     }
 
-    /// Like [`Self::open`], with further settings that are added unless the script has them.
-    fn open_with(text: &str, further: &[script::Setting]) -> Result<Self, Errors> {
-        let (mut script, mut settings, warnings) = script::read_with_warnings(text)?;
+    /// Opens the script of a question as its student met it, if a hand-in names the `behaviour` of the student's release.
+    pub fn open_as_handed_in(text: &str, behaviour: Option<u32>) -> Result<Self, Errors> {
+        Self::open_with(text, behaviour, &[])
+    }
+
+    /// Like [`Self::open_as_handed_in`], with further settings that are added unless the script has them.
+    fn open_with(
+        text: &str,
+        hand_in: Option<u32>,
+        further: &[script::Setting],
+    ) -> Result<Self, Errors> {
+        let (mut script, mut settings, warnings) = script::read_with_warnings(text, hand_in)?;
         for setting in further {
             if !script.header.settings.contains(setting) {
                 setting.apply(&mut settings);

@@ -6,7 +6,7 @@ use crate::script::{Command, Header, Script, Step};
 use crate::time::Time;
 
 /// Raised when a change makes recordings of an earlier release run differently.
-pub const BEHAVIOUR: u32 = 18;
+pub const BEHAVIOUR: u32 = 19;
 
 /// A cluster and what was done to it. The times do not decrease.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

@@ -9,7 +9,7 @@ use crate::view::digest_of;
 pub const RELEASE: &str = env!("CARGO_PKG_VERSION");
 
 /// The first release of each behaviour. Two releases shared the version 0.1.0, so their commits name them.
-const RELEASES: [(u32, &str); 11] = [
+const RELEASES: [(u32, &str); 12] = [
     (3, "709ade7"),
     (9, "ac2cf1b"),
     (10, "0.1.1"),
@@ -21,6 +21,7 @@ const RELEASES: [(u32, &str); 11] = [
     (16, "0.1.7"),
     (17, "0.1.8"),
     (18, "0.1.9"),
+    (19, "0.1.10"),
 ];
 
 /// The first behaviour whose recordings end with [`digest_of`]. Earlier ones hold a hash of internal state.

@@ -52,6 +52,8 @@ defaults! {
         pub session_timeout: Duration = Duration::from_millis(600),
         /// Whether a client that has lost its server gives each other server only its share of the session timeout.
         pub quick_reconnect: bool = true,
+        /// Whether each client tries the servers in a random order of its own, instead of the order of their numbers.
+        pub shuffle_servers: bool = true,
         /// How much of the servers' first election timers has already run down when the run begins, in
         /// parts per million, so that something happens soon.
         pub first_timers_ppm: u32 = 750_000,

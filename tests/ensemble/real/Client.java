@@ -2,7 +2,7 @@ import java.io.*;
 import java.net.InetSocketAddress;
 import java.util.*;
 import org.apache.zookeeper.*;
-import org.apache.zookeeper.client.HostProvider;
+import org.apache.zookeeper.client.*;
 import org.apache.zookeeper.data.*;
 import org.apache.zookeeper.proto.*;
 
@@ -17,28 +17,44 @@ public class Client extends ZooKeeper {
     static Client session;
     final Servers servers;
 
-    /** Goes through the servers in the order of their numbers, where the library would shuffle them. */
+    /**
+     * The library's own `StaticHostProvider`, which shuffles the servers. This class only makes it begin at the server that
+     * the script names. With `set shuffle-servers off`, it skips to the next number before every attempt.
+     */
     static class Servers implements HostProvider {
-        final int count;
-        volatile int next, current, connected;
+        final HostProvider library;
+        final boolean shuffles;
+        /** The server to try next, or 0 for the library's choice. */
+        volatile int next;
+        volatile int current, connected;
 
-        Servers(int first, int count) {
+        Servers(int first, int count, boolean shuffles) {
+            List<InetSocketAddress> all = new ArrayList<>();
+            for (int number = 1; number <= count; number++) all.add(InetSocketAddress.createUnresolved("S" + number, 2181));
+            this.library = new StaticHostProvider(all);
+            this.shuffles = shuffles;
             this.next = first;
-            this.count = count;
         }
 
-        public int size() { return count; }
+        public int size() { return library.size(); }
 
         public InetSocketAddress next(long spinDelay) {
-            current = next;
-            next = current % count + 1;
-            // Like `StaticHostProvider`, it rests after a whole round.
-            if (current == connected) java.util.concurrent.locks.LockSupport.parkNanos(spinDelay * 1_000_000);
-            if (connected == 0) connected = current;
-            return new InetSocketAddress("S" + current, 2181);
+            InetSocketAddress address = library.next(next == 0 ? spinDelay : 0);
+            while (next != 0 && number(address) != next) address = library.next(0);
+            current = number(address);
+            // The library rests after a whole round, but not while it skips.
+            if (!shuffles && current == connected) java.util.concurrent.locks.LockSupport.parkNanos(spinDelay * 1_000_000);
+            next = shuffles ? 0 : current % size() + 1;
+            if (connected == 0) onConnected();
+            return address;
         }
 
-        public void onConnected() { connected = current; }
+        static int number(InetSocketAddress address) { return Integer.parseInt(address.getHostString().substring(1)); }
+
+        public void onConnected() {
+            connected = current;
+            library.onConnected();
+        }
 
         public boolean updateServerList(Collection<InetSocketAddress> all, InetSocketAddress own) { return false; }
     }
@@ -144,7 +160,8 @@ public class Client extends ZooKeeper {
 
     static void obey(String[] order) throws Exception {
         switch (order[0]) {
-            case "open" -> session = new Client(new Servers(Integer.parseInt(order[1]), Integer.parseInt(order[2])),
+            case "open" -> session = new Client(
+                new Servers(Integer.parseInt(order[1]), Integer.parseInt(order[2]), Boolean.parseBoolean(order[5])),
                 Integer.parseInt(order[3]), Boolean.parseBoolean(order[4]));
             case "ask" -> session.ask(order[1], Arrays.asList(order).subList(2, order.length));
             case "addauth" -> session.addAuthInfo(order[1], order[2].getBytes());

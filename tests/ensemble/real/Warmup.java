@@ -13,7 +13,7 @@ public class Warmup {
             server.obey(new String[] {"boot", file.toString()});
             server.obey(new String[] {"vote"});
         }
-        Client client = new Client(new Client.Servers(1, 1), 30_000, false);
+        Client client = new Client(new Client.Servers(1, 1, true), 30_000, false);
         for (int attempt = 0; attempt < 100 && !client.getState().isConnected(); attempt++) Thread.sleep(500);
         for (String verb : new String[] {"create", "exists", "get", "children", "set", "sync", "delete"}) {
             client.ask("0", java.util.List.of(verb, "/a", "00", "1", "31:world:anyone", "-1"));

@@ -47,6 +47,7 @@ impl Client {
         servers: (ServerId, u16),
         timeout: Duration,
         read_only: bool,
+        shuffles: bool,
     ) {
         let (first, count) = (servers.0.number().to_string(), servers.1.to_string());
         let order = [
@@ -55,6 +56,7 @@ impl Client {
             &count,
             &millis(timeout),
             &read_only.to_string(),
+            &shuffles.to_string(),
         ];
         self.process.as_mut().unwrap().tell(&order);
         let earlier = self.session.as_ref().map(|session| &session.recipes);

@@ -131,10 +131,13 @@ impl Ensemble {
             let any = ServerId::from_position(id.position() % usize::from(self.count));
             let servers = (server.map_or(any, id_of), self.count);
             let timeout = timeout.unwrap_or(self.settings.session_timeout);
-            self.clients
-                .get_mut(&id)
-                .unwrap()
-                .open(id, servers, timeout, read_only);
+            self.clients.get_mut(&id).unwrap().open(
+                id,
+                servers,
+                timeout,
+                read_only,
+                self.settings.shuffle_servers,
+            );
         }
         if !opens {
             self.clients.get_mut(&id).unwrap().act(action);

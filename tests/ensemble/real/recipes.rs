@@ -27,6 +27,7 @@ impl Recipes {
         let settings = Settings {
             servers: vec![ServerId::new(1)],
             first: None,
+            shuffle: None,
             timeout: TIMEOUT,
             tick: TIMEOUT,
             read_only: false,

@@ -40,6 +40,8 @@ fn bounds(start: Start, left: Left) -> Bounds {
         settings: Settings {
             max_inflight_messages: 1,
             announce_commit: false,
+            // The members never change here, and the guard's clock would only multiply the states.
+            ignore_outsiders: false,
             ..Settings::default()
         },
         start,

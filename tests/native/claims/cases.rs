@@ -536,7 +536,7 @@ const TRAPS: &[(&str, &str, &str)] = &[
         "not joined",
     ),
     (
-        "set quick-reconnect off; seed 5201; wait 71719us; client A create /e ephemeral; client A recipe lock /l; client B recipe lock /l; wait 71719us; crash S2; wait 42765us; isolate S5; wait 775468us; cut S1 -> S3",
+        "set quick-reconnect off; set shuffle-servers off; seed 5201; wait 71719us; client A create /e ephemeral; client A recipe lock /l; client B recipe lock /l; wait 71719us; crash S2; wait 42765us; isolate S5; wait 775468us; cut S1 -> S3",
         "B waits for an answer to create /l.",
         "but S1 is cut off",
     ),

@@ -1,12 +1,13 @@
 //! The faults that the page's buttons offer. Servers and clients are counted from 0, and client A begins at S1.
 
+use quorumscope_core::search::Dice;
 use quorumscope_core::sim::Settings;
 use quorumscope_core::time::Duration;
 
 /// What a server's menu can do to that server.
 const VERBS: [&str; 3] = ["crash", "pause", "isolate"];
 
-/// One or two clicks, and what they leave of the ensemble.
+/// Some clicks, and what they leave of the ensemble.
 #[derive(Clone, Debug)]
 pub(super) struct Fault {
     pub(super) lines: Vec<String>,
@@ -34,6 +35,12 @@ enum Placement {
     /// Only links between servers are cut, as for a client that is added after the partition.
     OnBothSides,
 }
+
+const PLACEMENTS: [Placement; 3] = [
+    Placement::WithOwnServer,
+    Placement::ApartFromOwnServer,
+    Placement::OnBothSides,
+];
 
 impl Fault {
     fn of_servers(lines: Vec<String>, gap: Duration, servers: u8) -> Self {
@@ -95,12 +102,7 @@ impl Fault {
 pub(super) fn all(servers: u8) -> Vec<Fault> {
     let mut faults = Vec::new();
     for side in 1..1 << (servers - 1) {
-        let placements = [
-            Placement::WithOwnServer,
-            Placement::ApartFromOwnServer,
-            Placement::OnBothSides,
-        ];
-        faults.extend(placements.map(|placement| Fault::partition(side, placement, servers)));
+        faults.extend(PLACEMENTS.map(|placement| Fault::partition(side, placement, servers)));
     }
     faults.extend((0..servers).map(|place| Fault {
         lines: vec![format!("isolate {}", client(place))],
@@ -110,6 +112,8 @@ pub(super) fn all(servers: u8) -> Vec<Fault> {
     }));
     let clicks: Vec<_> = (0..servers)
         .flat_map(|place| VERBS.map(|verb| (place, format!("{verb} {}", server(place)))))
+        // A single server is its own majority, so isolating it is the same as isolating its client.
+        .filter(|(_, line)| servers > 1 || !line.starts_with("isolate"))
         .collect();
     for (first, line) in &clicks {
         let lines = vec![line.clone()];
@@ -119,6 +123,28 @@ pub(super) fn all(servers: u8) -> Vec<Fault> {
             let gap = Settings::default().tick * if first < second { 0 } else { 3 };
             let lines = vec![line.clone(), next.clone()];
             faults.push(Fault::of_servers(lines, gap, servers));
+        }
+    }
+    faults
+}
+
+/// Each kind of fault of a row of neighbours, as in the named partitions. The row is the largest minority, or one server more.
+pub(super) fn of_neighbours(servers: u8, dice: &mut Dice) -> Vec<Fault> {
+    let mut faults = Vec::new();
+    let mut row = |length: u8| -> Vec<u8> {
+        let first = u8::try_from(dice.below(servers.into())).unwrap();
+        (0..length).map(|step| (first + step) % servers).collect()
+    };
+    let minority = (servers - 1) / 2;
+    for placement in PLACEMENTS {
+        let side = row(minority).iter().map(|place| 1 << place).sum();
+        faults.push(Fault::partition(side, placement, servers));
+    }
+    for verb in VERBS {
+        for length in [minority, servers - minority] {
+            let clicks = row(length).into_iter();
+            let lines = clicks.map(|place| format!("{verb} {}", server(place)));
+            faults.push(Fault::of_servers(lines.collect(), Duration::ZERO, servers));
         }
     }
     faults

@@ -1,16 +1,21 @@
-//! Sessions and locks keep ZooKeeper's promises in every situation that the page's buttons offer, with default settings.
+//! Sessions and locks keep ZooKeeper's promises in every situation that the page's buttons offer: at every size, and
+//! with each choice in Settings.
 //!
 //! Each server begins with one client. That client holds a lock of its own, and the next two clients wait for the lock.
 //! So one run has a holder and a waiter at every server, and on each side of its fault.
 
 mod faults;
+mod lasting;
 mod run;
 
 use std::collections::BTreeMap;
 
 use quorumscope_core::client::State;
+use quorumscope_core::figure::MAX_SERVERS;
 use quorumscope_core::ids::{ClientId, ServerId};
-use quorumscope_core::script::Protocol;
+use quorumscope_core::inspect::InspectClient;
+use quorumscope_core::script::{Protocol, Setting};
+use quorumscope_core::search::Dice;
 use quorumscope_core::server::Server;
 use quorumscope_core::sim::Settings;
 use quorumscope_core::time::Duration;
@@ -23,6 +28,25 @@ use run::{Failure, Run};
 
 /// The sessions that the buttons open: with the default timeout, or with the longest that a server grants.
 const TIMEOUT_TICKS: [Option<u64>; 2] = [None, Some(20)];
+
+/// The switches that bring back the faults of earlier releases.
+const EARLIER_RELEASES: [&str; 3] = ["quick-reconnect", "behaviour-14", "behaviour-16"];
+
+/// The choices in Settings besides its single switches. The first is "Raft as in the paper".
+const OTHER_CHOICES: [&[&str]; 12] = [
+    &["no-op off", "fast-backtracking off"],
+    &["check-quorum on", "lease-reads on"],
+    &["pre-vote strict"],
+    &["membership always-joint"],
+    &["membership single-server"],
+    &["election-timeout 500ms..1s"],
+    &["election-timeout 1s..2s"],
+    &["heartbeat 20ms"],
+    &["batch 1"],
+    &["snapshot-every 4"],
+    &["snap-count 4"],
+    &["committed-log 2"],
+];
 
 /// When a fault is repaired.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -71,11 +95,14 @@ impl Situation {
         servers: u8,
         timeout_ticks: Option<u64>,
         seed: u64,
+        settings: &str,
     ) -> Result<Self, Failure> {
         const BEGINS: &str = "an ensemble without faults serves its clients";
         let timeout = timeout_ticks.map(ticks);
         let mut situation = Self {
-            run: Run::new(protocol, servers.into(), seed),
+            run: Run::new(format!(
+                "protocol {protocol}\nservers {servers}\nseed {seed}\n{settings}"
+            )),
             servers,
             timeout: timeout.unwrap_or(Settings::default().session_timeout),
         };
@@ -86,7 +113,7 @@ impl Situation {
             let line = format!("client {} open {}{option}", client(place), server(place));
             situation.run.command(&line)?;
         }
-        for turn in 0..3 {
+        for turn in 0..usize::from(servers.min(3)) {
             for owner in 0..servers {
                 let contender = client(situation.contenders(owner)[turn]);
                 let line = format!("client {contender} recipe lock /{}", client(owner));
@@ -97,17 +124,22 @@ impl Situation {
             })?;
         }
         for owner in 0..servers {
-            let [one, two, three] = situation.contenders(owner).map(|place| holds(place, owner));
-            let two_believers = format!("{one} and ({two} or {three}) or {two} and {three}");
-            let promise = "two clients never believe that they hold one lock";
-            (situation.run).always(promise, &format!("not ({two_believers})"));
+            let contenders = situation.contenders(owner);
+            for (turn, one) in contenders.iter().enumerate() {
+                for other in &contenders[..turn] {
+                    let both = format!("{} and {}", holds(*one, owner), holds(*other, owner));
+                    let promise = "two clients never believe that they hold one lock";
+                    situation.run.always(promise, &format!("not ({both})"));
+                }
+            }
         }
         Ok(situation)
     }
 
     /// The first holder of a lock, and the clients that wait behind it.
-    fn contenders(&self, owner: u8) -> [u8; 3] {
-        [0, 1, 2].map(|turn| (owner + turn) % self.servers)
+    fn contenders(&self, owner: u8) -> Vec<u8> {
+        let turns = 0..self.servers.min(3);
+        turns.map(|turn| (owner + turn) % self.servers).collect()
     }
 
     /// Demands that the conditions of all places come true together.
@@ -180,7 +212,7 @@ impl Situation {
 
     /// Whether a client with little time to spare waits in vain for its server and for the next one, while the leader
     /// stays and keeps the session's deadline. A real client loses its session then:
-    /// `tests/data/ensemble/holder-at-two-paused-followers.scope`.
+    /// `tests/data/ensemble/holder-at-two-paused-followers.scope`. The test in `lasting` bounds how often that happens.
     fn meets_two_silent_followers(&self, fault: &Fault, leader: ServerId, place: u8) -> bool {
         let world = &self.run.world;
         let client = client_id(place);
@@ -188,17 +220,28 @@ impl Situation {
             world.node(server).unwrap().is_paused()
                 || world.network().is_cut(client.into(), server.into())
         };
-        let tried =
-            [place, (place + 1) % self.servers].map(|place| ServerId::from_position(place.into()));
+        let process = world.client(client).unwrap().process();
+        let order = process.servers().iter().copied().cycle();
+        let mut tried = order.skip_while(|server| *server != process.server());
+        let [own, next] = [(); 2].map(|()| tried.next().unwrap());
         // A leader outlasts its majority by `sync-limit`, which reaches that deadline only after a later second click.
         let leader_stays = world.leads(leader)
             && !is_silent(leader)
             && (fault.has_majority || fault.gap > Duration::ZERO);
-        leader_stays && tried.into_iter().all(is_silent) && self.is_short_of_time(leader, client)
+        let loses_time = || {
+            if is_silent(next) {
+                self.timeout <= ticks(6) || self.has_less_time_than(ticks(3), leader, client)
+            } else {
+                // After an unreported ping, two rests can use up the time: `short-session-ends-when-its-follower-falls-silent.scope`.
+                world.server(next).is_none()
+                    && self.has_less_time_than(ticks(3).fraction(1, 2), leader, client)
+            }
+        };
+        leader_stays && is_silent(own) && loses_time()
     }
 
     /// A third of the timeout remains when a client gives up its server, unless that server has not reported the last ping.
-    fn is_short_of_time(&self, leader: ServerId, client: ClientId) -> bool {
+    fn has_less_time_than(&self, time: Duration, leader: ServerId, client: ClientId) -> bool {
         // The answer to that ping may still be on its way.
         let mut world = self.run.world.clone();
         world.run_until(world.now() + world.settings().client_latency.1);
@@ -206,7 +249,7 @@ impl Situation {
         let session = process.session().unwrap().session;
         let expires = world.server(leader).unwrap().session_deadline(session);
         let gives_up = process.deadline().unwrap_or(world.now());
-        self.timeout <= ticks(6) || expires.is_some_and(|expires| expires < gives_up + ticks(3))
+        expires.is_some_and(|expires| expires < gives_up + time)
     }
 
     /// Whether a paused leader is about to resume, and the client has not found another leader. ZooKeeper's leader first
@@ -217,8 +260,10 @@ impl Situation {
         let mut servers = (1..=world.servers()).map(ServerId::new);
         let can_be_overdue = match heal {
             Heal::Early => fault.gap > Duration::ZERO,
-            // After so long a pause, a Raft leader knows that it has not heard its majority.
-            Heal::AtTimeout | Heal::Late => world.settings().protocol == Protocol::Zab,
+            // After so long a pause, a Raft leader knows that it has not heard its majority, unless it is that majority.
+            Heal::AtTimeout | Heal::Late => {
+                world.settings().protocol == Protocol::Zab || self.servers == 1
+            }
         };
         let client = world.client(client_id(place)).unwrap().process();
         let leader = world.server(client.server()).and_then(Server::leader);
@@ -313,17 +358,59 @@ impl Situation {
     }
 }
 
+/// The lines of each choice in Settings that a protocol has: every switch the other way, and the other choices.
+fn choices(protocol: Protocol) -> Vec<String> {
+    let defaults = Setting::all(&Settings::default()).into_iter();
+    let flipped = defaults.filter_map(|setting| {
+        let other = match setting.value().to_string().as_str() {
+            "on" => "off",
+            "off" => "on",
+            _ => return None,
+        };
+        // A lease needs check-quorum, so it is among the other choices.
+        let is_left_out =
+            EARLIER_RELEASES.contains(&setting.name()) || setting.name() == "lease-reads";
+        (!is_left_out && setting.applies_to(protocol))
+            .then(|| vec![format!("{} {other}", setting.name())])
+    });
+    let others = OTHER_CHOICES.into_iter().filter(|choice| {
+        let setting: Setting = choice[0].parse().unwrap();
+        setting.applies_to(protocol)
+    });
+    let others = others.map(|choice| choice.iter().map(ToString::to_string).collect());
+    let lines = |choice: Vec<String>| {
+        choice
+            .iter()
+            .flat_map(|setting| ["set ", setting, "\n"])
+            .collect()
+    };
+    flipped.chain(others).map(lines).collect()
+}
+
+/// Up to five servers meet every fault. Larger ensembles and the choices in Settings meet a sample.
+fn situations(protocol: Protocol, seed: u64) -> Vec<(Situation, Vec<Fault>)> {
+    let new = |servers, timeout, settings: &str| {
+        Situation::new(protocol, servers, timeout, seed, settings).unwrap()
+    };
+    let (mut dice, mut situations) = (Dice::new(seed), Vec::new());
+    for servers in 1..=5 {
+        situations
+            .extend(TIMEOUT_TICKS.map(|timeout| (new(servers, timeout, ""), faults::all(servers))));
+    }
+    for servers in sample::every(4, 6..=u8::try_from(MAX_SERVERS).unwrap()) {
+        let situation = new(servers, dice.one(&TIMEOUT_TICKS), "");
+        situations.push((situation, faults::of_neighbours(servers, &mut dice)));
+    }
+    for settings in sample::every(4, choices(protocol)) {
+        situations.push((new(5, None, &settings), faults::of_neighbours(5, &mut dice)));
+    }
+    situations
+}
+
 /// Fails with the number of situations that break each promise, and the shortest script for each.
 fn assert_promises_hold(protocol: Protocol) {
-    let mut situations = Vec::new();
-    for seed in sample::size(1..2, 1..3) {
-        for servers in 3..=5 {
-            for timeout in TIMEOUT_TICKS {
-                let situation = Situation::new(protocol, servers, timeout, seed).unwrap();
-                situations.push((situation, faults::all(servers)));
-            }
-        }
-    }
+    let seeds = sample::size(1..2, 1..3);
+    let situations: Vec<_> = seeds.flat_map(|seed| situations(protocol, seed)).collect();
     let rows = situations
         .iter()
         .flat_map(|(situation, faults)| faults.iter().map(move |fault| (situation, fault)));
@@ -335,6 +422,11 @@ fn assert_promises_hold(protocol: Protocol) {
             situation.clone().play(fault, ticks(3) + phase)
         },
     );
+    assert_none(failures);
+}
+
+/// Each row has the promises that one situation has broken.
+fn assert_none(failures: Vec<Vec<Failure>>) {
     let rows = failures.len();
     let mut broken: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for Failure { promise, script } in failures.into_iter().flatten() {
@@ -363,7 +455,7 @@ fn sessions_and_locks_keep_their_promises_under_zab() {
 #[test]
 fn the_script_of_a_situation_replays_it() {
     for protocol in [Protocol::Raft, Protocol::Zab] {
-        let mut situation = Situation::new(protocol, 3, None, 1).unwrap();
+        let mut situation = Situation::new(protocol, 3, None, 1, "").unwrap();
         situation.run.command("crash leader").unwrap();
         situation.run.wait(ticks(5)).unwrap();
         let (player, _) = play(&situation.run.script);

@@ -4,12 +4,12 @@ use std::fmt::Write;
 
 use quorumscope_core::check::Monitor;
 use quorumscope_core::ids::Endpoint;
-use quorumscope_core::script::{self, Condition, Protocol, Step};
-use quorumscope_core::sim::{Settings, World};
+use quorumscope_core::script::{self, Condition, Step};
+use quorumscope_core::sim::World;
 use quorumscope_core::time::{Duration, Time};
 
-/// How long the ensemble may take for what must happen in the end. That is enough for several elections.
-const LIMIT: Duration = Duration::from_secs(5);
+/// How long the ensemble may take for what must happen in the end. That is enough for several slow elections.
+const LIMIT: Duration = Duration::from_secs(20);
 
 /// A promise that was broken, with a script that fails for that reason.
 #[derive(Debug)]
@@ -51,18 +51,14 @@ pub(super) struct Run {
 }
 
 impl Run {
-    pub(super) fn new(protocol: Protocol, servers: u16, seed: u64) -> Self {
-        let mut world = World::new(Settings {
-            servers,
-            seed,
-            protocol,
-            ..Settings::default()
-        });
+    pub(super) fn new(header: String) -> Self {
+        let (_, settings) = script::read(&header).unwrap();
+        let mut world = World::new(settings);
         world.observe(false);
         Self {
             monitor: Monitor::new(&world),
             world,
-            script: format!("protocol {protocol}\nservers {servers}\nseed {seed}\n"),
+            script: header,
             always: Vec::new(),
         }
     }

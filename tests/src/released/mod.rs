@@ -12,7 +12,10 @@ use std::path::PathBuf;
 use serde_json::Value;
 
 pub use state::{assert_state, assert_view};
-pub use table::{CORRECTED, OLD_DISASTER, RELEASES, Release, SENT_AWAY, WITH_CUT_CLIENTS};
+pub use table::{
+    CHANGED_ANSWER, CORRECTED, DISRUPTION, KEPT_BY_SETTING, OLD_DISASTER, RELEASES, Release,
+    SENT_AWAY, SLOW_CLIENT, WITH_CUT_CLIENTS, WITH_MOVING_CLIENTS,
+};
 
 /// Where the samples lie.
 pub fn root() -> PathBuf {

@@ -48,11 +48,14 @@ pub const RELEASES: &[Release] = &[
         folder: "7384e89",
         name: "0.1.1",
         file_count: 154,
+        // In each, a client's first server has no leader yet, so the client tries another.
+        changed_figures: &["course/1-sessions.md", "course/2-locks.md"],
         changed_scenarios: &[
             WITH_EARLY_FAULTS,
             WITH_CUT_CLIENTS,
             WITH_LOST_SERVERS,
             WITH_ETCD_LOCKS,
+            WITH_MOVING_CLIENTS,
         ],
         ..DEFAULTS
     },
@@ -61,6 +64,8 @@ pub const RELEASES: &[Release] = &[
         name: "0.1.2",
         file_count: 56,
         site: "bakery",
+        // A client's first server has no leader yet, so the client tries another.
+        changed_figures: &["course/2 Oven.md"],
         ..DEFAULTS
     },
     Release {
@@ -98,6 +103,7 @@ pub const RELEASES: &[Release] = &[
             WITH_CUT_CLIENTS,
             WITH_LOST_SERVERS,
             WITH_ETCD_LOCKS,
+            WITH_MOVING_CLIENTS,
         ],
         ..DEFAULTS
     },
@@ -116,6 +122,7 @@ pub const RELEASES: &[Release] = &[
             WITH_CUT_CLIENTS,
             WITH_LOST_SERVERS,
             WITH_ETCD_LOCKS,
+            WITH_MOVING_CLIENTS,
         ],
         // A follower kept a committed entry that `last-term-only` lets its leader overwrite.
         changed_figures: &["questions/01-what-if.scope"],
@@ -135,6 +142,7 @@ pub const RELEASES: &[Release] = &[
             WITH_CUT_CLIENTS,
             WITH_LOST_SERVERS,
             WITH_ETCD_LOCKS,
+            WITH_MOVING_CLIENTS,
         ],
         ..DEFAULTS
     },
@@ -144,7 +152,7 @@ pub const RELEASES: &[Release] = &[
         file_count: 162,
         site: "compass",
         search: Some("--protocol zab --servers 3 --seeds 0..2 --duration 500ms"),
-        changed_scenarios: &[WITH_LOST_SERVERS, WITH_ETCD_LOCKS],
+        changed_scenarios: &[WITH_LOST_SERVERS, WITH_ETCD_LOCKS, WITH_MOVING_CLIENTS],
         // In each, a client reconnects.
         changed_figures: &[
             "lectures/02-scenario.scope",
@@ -157,6 +165,16 @@ pub const RELEASES: &[Release] = &[
         name: "0.1.9",
         file_count: 183,
         site: "sextant",
+        changed_scenarios: &[WITH_MOVING_CLIENTS],
+        // In each, a client tries another server, or a removed server stands for election.
+        changed_figures: &[
+            "course/sheet.md",
+            "figures/04-show-spans.md",
+            "scripts/removed-server-restarts.scope",
+            "scripts/slow-client.scope",
+            "scripts/two-silent-of-five.scope",
+            "scripts/two-silent-of-nine.scope",
+        ],
         ..DEFAULTS
     },
 ];
@@ -197,6 +215,36 @@ const WITH_LOST_SERVERS: &[&str] = &[
     "zab-paper-figure-1",
     "zab-remove-leader",
 ];
+
+/// The scenarios in which a client tries another server. All releases up to 0.1.9 went by the servers' numbers.
+pub const WITH_MOVING_CLIENTS: &[&str] = &[
+    "leader-crash",
+    "lock-fencing",
+    "lock-holder-asleep",
+    "pre-vote",
+    "zab-minority-leader",
+    "zab-reconfig",
+    "zab-remove-leader",
+];
+
+/// The scenario that waits for a removed server to depose the leader. Up to 0.1.9, it needed no setting for that.
+pub const DISRUPTION: &str = "disruptive-server";
+
+/// The page whose question about a removed server has another right answer for new students.
+pub const CHANGED_ANSWER: &str = "e0a49b40/course/sheet.md";
+
+/// The scripts that name no release, each with the setting under which it ends as it did.
+pub const KEPT_BY_SETTING: &[(&str, &str)] = &[
+    (
+        "e0a49b40/scripts/removed-server-restarts",
+        "ignore-outsiders off",
+    ),
+    ("e0a49b40/scripts/two-silent-of-five", "shuffle-servers off"),
+    ("e0a49b40/scripts/two-silent-of-nine", "shuffle-servers off"),
+];
+
+/// The script whose client connected only because its wait doubled. ZooKeeper's client does not connect there either.
+pub const SLOW_CLIENT: &str = "e0a49b40/scripts/slow-client";
 
 /// The scenarios with an etcd lock of the default length, which was shorter up to 0.1.8.
 const WITH_ETCD_LOCKS: &[&str] = &["etcd-lock-needs-fence", "file-server-fencing"];

@@ -12,7 +12,7 @@ use quorumscope_core::spec::Ability;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::leader_of;
 
-use super::excuses::{Demand, Excuse, outsider_prevents_repair};
+use super::excuses::{Demand, Excuse, heeds_outsiders, outsider_prevents_repair};
 use crate::trial::Trial;
 
 /// How long each part of recovery may take in simulated time: many election timeouts, so that an
@@ -97,8 +97,13 @@ pub(crate) fn recover(trial: &mut Trial) -> Result<(), Failed> {
     if served.is_ok() || !everyone.iter().any(misses_a_voter) {
         return served;
     }
-    // A client's old request has removed a server since. That server may depose every leader (dissertation §4.2.3).
-    trial.excuses.insert(Excuse::DisruptiveServer);
+    // A client's old request has removed a server since. That server serves nobody, and unless it is ignored, it may depose
+    // every leader (dissertation §4.2.3).
+    trial.excuses.insert(if heeds_outsiders(&trial.world) {
+        Excuse::DisruptiveServer
+    } else {
+        Excuse::MembersChanged
+    });
     gather(trial)?;
     serve(trial, &visit)
 }
@@ -292,11 +297,10 @@ fn ask_for_voters(everyone: &[ServerId], trial: &mut Trial) {
     }
 }
 
-/// A server that was removed and does not know it deposes every leader, unless voters are loyal
-/// (dissertation §4.2.3): it stays switched off until it is a member again. Under Zab it follows, and
-/// has to, or nobody could make it a member.
+/// A removed server that does not know of its removal deposes every leader, unless voters ignore it (dissertation §4.2.3).
+/// It then stays switched off until it is a member again. Under Zab it follows, and has to, or nobody could make it a member.
 fn switch_by_membership(trial: &mut Trial) {
-    let removed_servers_disturb = trial.world.settings().protocol.runs_raft();
+    let removed_servers_disturb = !trial.world.settings().raft.ignore_outsiders;
     let Some(leader) = leader_of(&trial.world).filter(|_| removed_servers_disturb) else {
         // An election may need the servers that are switched off.
         trial.command(&Command::RestartAll);

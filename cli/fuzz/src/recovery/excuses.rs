@@ -9,6 +9,7 @@ use quorumscope_core::server::ServerRole;
 use quorumscope_core::sim::{Disk, World};
 use quorumscope_core::spec::Ability;
 use quorumscope_core::time::{Duration, Time};
+use quorumscope_core::view::leader_of;
 use serde::{Deserialize, Serialize};
 
 use super::calm::PATIENCE;
@@ -26,7 +27,8 @@ const HOPELESS: Duration = Duration::from_secs(2);
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Excuse {
-    /// Under Raft, a removed server or one with a faulty link keeps raising the term (dissertation §4.2.3, §9.6).
+    /// Under Raft, a server keeps raising the term: one with a faulty link and without pre-vote, or a removed server that
+    /// nobody ignores (dissertation §9.6, §4.2.3).
     DisruptiveServer,
     /// Under Raft without check-quorum, a leader that hears no majority keeps its followers from electing another
     /// (dissertation §6.2).
@@ -46,7 +48,7 @@ pub enum Excuse {
     ShortSession,
     /// A client lost its session, because its server failed before it had reported the client's last message.
     UnreportedPing,
-    /// A client lost its session when its server failed, because it met a silent server before a sound one.
+    /// A client lost its session when its server failed and the leader stayed, because it met a silent server before a sound one.
     SilentServers,
     /// A client lost its session when its server failed, because many servers without a leader refused it in a row.
     RefusingServers,
@@ -129,6 +131,8 @@ struct Draw {
     at: Time,
     candidate: ServerId,
     follower: ServerId,
+    /// The server whose message has told the follower.
+    sender: Option<ServerId>,
     /// Whether the candidate was no voter in the follower's configuration.
     is_outsider: bool,
 }
@@ -142,9 +146,13 @@ impl Elections {
         self.seen.resize(world.nodes().len(), Seen::default());
         let before = self.seen[server.position()];
         let has_risen = before.term < outline.term;
-        let origin = match world.arrived().map(|message| message.from) {
+        let sender = match world.arrived().map(|message| message.from) {
+            Some(Endpoint::Server(sender)) => Some(sender),
+            _ => None,
+        };
+        let origin = match sender {
             _ if !has_risen => before.origin,
-            Some(Endpoint::Server(sender)) if outline.role == ServerRole::Follower => {
+            Some(sender) if outline.role == ServerRole::Follower => {
                 self.seen[sender.position()].origin
             }
             _ => Some(server),
@@ -168,6 +176,7 @@ impl Elections {
                 at: world.now(),
                 candidate,
                 follower: server,
+                sender,
                 is_outsider: members.is_some_and(|members| !members.is_voter(candidate)),
             });
         }
@@ -190,13 +199,19 @@ impl Elections {
     }
 }
 
-/// Whether Figure 2 of the Raft paper keeps the cluster from recovering. Without check-quorum, a server outside the
+/// Whether Figure 2 of the Raft paper keeps the cluster from recovering. Unless voters ignore it, a server outside the
 /// configuration deposes every leader (dissertation §4.2.3). Each new leader then walks back from its last entry.
 pub(crate) fn outsider_prevents_repair(trial: &Trial) -> bool {
     let raft = trial.world.settings().raft;
     !raft.algorithm.fast_backtracking
-        && !raft.check_quorum
+        && heeds_outsiders(&trial.world)
         && (trial.elections).are_repeated(trial.world.now(), |draw| draw.is_outsider)
+}
+
+/// Whether servers that hear a leader adopt the term of a removed server.
+pub(super) fn heeds_outsiders(world: &World) -> bool {
+    let settings = world.settings();
+    settings.protocol.runs_raft() && !settings.raft.check_quorum && !settings.raft.ignore_outsiders
 }
 
 /// The known weakness of the protocol that keeps a sound majority from meeting a demand.
@@ -219,8 +234,8 @@ pub(crate) fn is_outvoted(world: &World, majority: &Majority, demand: Demand) ->
     Excuse::MembersChanged.explains(demand) && !majority.decides(world)
 }
 
-/// Under Raft: a removed server, or one with a faulty link, keeps raising the term. Voters must be loyal to their leader (dissertation
-/// §4.2.3), and candidates must ask for pre-votes (§9.6), to prevent that.
+/// Under Raft: a server keeps raising the term. Only pre-votes (dissertation §9.6) prevent that in a member with a faulty link.
+/// Such a member may hear no leader, and then also passes on the terms of a removed server that the others ignore (§4.2.3).
 fn keeps_being_deposed(trial: &Trial, majority: &Majority) -> bool {
     let raft = trial.world.settings().raft;
     let is_guarded = match raft.pre_vote {
@@ -235,7 +250,13 @@ fn keeps_being_deposed(trial: &Trial, majority: &Majority) -> bool {
     };
     let disrupts = |draw: &Draw| {
         majority.sound.contains(&draw.follower)
-            && (draw.is_outsider || has_faulty_link(draw.candidate))
+            && if draw.is_outsider {
+                heeds_outsiders(&trial.world)
+                    || (draw.sender)
+                        .is_some_and(|sender| sender != draw.candidate && has_faulty_link(sender))
+            } else {
+                has_faulty_link(draw.candidate)
+            }
     };
     // In Figure 2, each new leader walks back from its last entry, so rare disruptions can keep a long log from being repaired.
     let is_backtracking = !raft.algorithm.fast_backtracking
@@ -317,6 +338,12 @@ pub(crate) fn lacks_majority(world: &World, server: ServerId) -> bool {
     leader.is_some_and(|leader| world.leads(leader) && !reaches_majority(world, leader, |_| true))
 }
 
+/// Whether the leader runs and exchanges messages with a majority, so that no new leader restarts the sessions' timers.
+pub(super) fn leader_stays(world: &World) -> bool {
+    leader_of(world)
+        .is_some_and(|leader| is_awake(world, leader) && reaches_majority(world, leader, |_| true))
+}
+
 /// Whether a majority of a leader's voters is awake, exchanges messages with it, and has disks that are `good`.
 fn reaches_majority(world: &World, leader: ServerId, good: impl Fn(&Disk) -> bool) -> bool {
     let helps = |voter| {
@@ -388,6 +415,16 @@ mod tests {
     }
 
     #[test]
+    fn a_leader_stays_only_while_it_runs_and_reaches_a_majority() {
+        let stays =
+            |fault| leader_stays(&after("", &format!("timeout S1; wait 200ms; {fault}")).world);
+        assert!(stays("pause S2"));
+        for fault in ["crash S1", "pause S1", "isolate S1", "pause S2; crash S3"] {
+            assert!(!stays(fault), "{fault}");
+        }
+    }
+
+    #[test]
     fn an_observer_is_an_excuse_only_if_a_quorum_needs_it() {
         let waits = |faults: &str| {
             let header = parse("protocol zab\nservers 6\nset observers 1")
@@ -410,11 +447,26 @@ mod tests {
     #[test]
     fn a_removed_server_is_an_excuse_only_if_it_deposes_leaders() {
         let removal = "timeout S1; wait 200ms; crash S3; reconfigure S1 S2; wait 200ms";
-        let settings = "set fast-backtracking off";
+        let settings = "set fast-backtracking off\nset ignore-outsiders off";
         let is_down = after(settings, &format!("{removal}; wait 5s"));
         assert!(!outsider_prevents_repair(&is_down));
         let campaigns = after(settings, &format!("{removal}; restart S3; wait 5s"));
         assert!(outsider_prevents_repair(&campaigns));
+    }
+
+    #[test]
+    fn a_removed_server_is_no_excuse_where_it_should_be_ignored() {
+        let lines =
+            "timeout S1; wait 200ms; crash S3; reconfigure S1 S2; wait 200ms; restart S3; wait 5s";
+        let majority = Majority {
+            sound: vec![ServerId::new(1), ServerId::new(2)],
+            faulty: vec![ServerId::new(3)],
+        };
+        let mut trial = after("set ignore-outsiders off", lines);
+        assert!(keeps_being_deposed(&trial, &majority));
+        // The same elections, as a broken guard would allow them.
+        trial.world = after("", lines).world;
+        assert!(!keeps_being_deposed(&trial, &majority));
     }
 
     #[test]

@@ -2,6 +2,7 @@
 //! gets its answers and events, and can close. A client that is dead or deaf loses its session and what it holds.
 
 use quorumscope_core::ids::{ClientId, ServerId};
+use quorumscope_core::inspect::InspectClient;
 use quorumscope_core::sim::{Node, World};
 use quorumscope_core::spec::Ability;
 use quorumscope_core::time::{Duration, Time};
@@ -9,7 +10,7 @@ use quorumscope_core::view::{Scope, View, leader_of};
 
 use super::calm::{ATTEMPTS, Failed, PATIENCE, wait_until};
 use super::demands::insist;
-use super::excuses::{Demand, Excuse, lacks_majority};
+use super::excuses::{Demand, Excuse, lacks_majority, leader_stays};
 use crate::dice::Dice;
 use crate::faults::incidents::{SUCCESSOR, list};
 use crate::faults::lasting::Majority;
@@ -20,9 +21,6 @@ use crate::trial::Trial;
 const OLD_CLIENTS: [char; 7] = ['A', 'B', 'C', 'D', 'E', 'F', 'G'];
 const TENANTS: usize = 3;
 const WRITER: char = 'W';
-
-/// So many silent handshakes can outlast even the full timeout that a new leader grants.
-const MANY_SILENT: usize = 3;
 
 /// A server without a leader sends its clients away after half of a default session, and each refusal by another server
 /// costs up to half a tick. So many refusals can use up the rest.
@@ -321,13 +319,13 @@ impl Tenants {
                 world.node(*server).is_some_and(Node::is_paused)
                     || world.network().is_cut(id.into(), (*server).into())
             };
-            let servers = world.nodes().iter().map(Node::id).cycle();
-            let tried = servers.skip(node.process().server().position());
+            let (servers, own) = (node.process().servers(), node.process().server());
+            let place = servers.iter().position(|server| *server == own);
+            let tried = servers.iter().copied().cycle().skip(place.unwrap_or(0));
             let fails = |server: &ServerId| majority.faulty.contains(server) || is_silent(server);
-            let failing = tried.take(world.nodes().len()).take_while(fails);
+            let failing = tried.take(servers.len()).take_while(fails);
             let (silent, refusing): (Vec<_>, Vec<_>) = failing.skip(1).partition(is_silent);
-            let leader_stays = leader_of(world).is_none_or(|leader| !is_silent(&leader));
-            if silent.len() >= MANY_SILENT || !silent.is_empty() && leader_stays {
+            if !silent.is_empty() && leader_stays(world) {
                 tenant.excuse.get_or_insert(Excuse::SilentServers);
             } else if refusing.len() >= MANY_REFUSING
                 && leader_of(world).is_some_and(|leader| majority.sound.contains(&leader))

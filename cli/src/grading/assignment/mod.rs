@@ -50,6 +50,8 @@ struct Draft {
     assignment: Assignment,
     questions: Vec<Extracted>,
     seeds: usize,
+    /// The behaviour under which the questions run, if an earlier release has asked them.
+    behaviour: Option<u32>,
 }
 
 impl Draft {
@@ -75,9 +77,7 @@ impl Draft {
             .into_iter()
             .filter_map(|release| {
                 let mut draft = Self::read(source, contents, Some(release)).ok()?;
-                for question in &mut draft.questions {
-                    release.pin_behaviour(&mut question.exercise.block);
-                }
+                draft.behaviour = release.earlier_behaviour();
                 draft.assignment.release =
                     (draft.version() != self.version()).then_some(release.name);
                 Some(draft)
@@ -149,6 +149,7 @@ impl Draft {
             assignment,
             questions: extracted,
             seeds,
+            behaviour: None,
         })
     }
 
@@ -169,7 +170,7 @@ impl Draft {
 
     fn run(mut self) -> Result<Assignment, String> {
         for question in self.questions {
-            self.assignment.add(question, self.seeds)?;
+            self.assignment.add(question, self.seeds, self.behaviour)?;
         }
         Ok(self.assignment)
     }
@@ -217,8 +218,13 @@ impl Assignment {
         draft.ok_or(other_version)?.run()
     }
 
-    fn add(&mut self, question: Extracted, seeds: usize) -> Result<(), String> {
-        let runs = Runs::find(&question, seeds)?;
+    fn add(
+        &mut self,
+        question: Extracted,
+        seeds: usize,
+        behaviour: Option<u32>,
+    ) -> Result<(), String> {
+        let runs = Runs::find(&question, seeds, behaviour)?;
         let notes = runs.notes(seeds).into_iter();
         let notes = notes.map(|note| format!("{}: note: in {}, {note}", question.place, self.name));
         self.notes.extend(notes);

@@ -50,30 +50,9 @@ pub(crate) fn archive() -> Result<String, String> {
 }
 
 impl Release {
-    /// Makes a question's block run under this release's behaviour, or under the one that its script names, and with its answer kept.
-    pub(super) fn pin_behaviour(&self, block: &mut String) {
-        let own = (1..BEHAVIOUR).find(|behaviour| first_release_of(*behaviour) == Some(self.name));
-        let (Some(behaviour), Some((head, script))) = (own, block.split_once("\n\n")) else {
-            return;
-        };
-        let names_one = (script.lines()).any(|line| line.trim_start().starts_with("behaviour "));
-        let header_line = format!("behaviour {behaviour} question\n");
-        let (mut pinned, mut is_due) = (format!("{head}\n\n"), true);
-        for line in script.split_inclusive('\n') {
-            let word = line.split_whitespace().next().unwrap_or("#");
-            // Each run of a figure has its own header, in which `quorumscope 1` must stay first.
-            if word.starts_with(['-', '–', '—']) {
-                is_due = true;
-            } else if let Some(named) = named_behaviour(line) {
-                pinned += &line.replacen(named, &format!("{named} question"), 1);
-                continue;
-            } else if is_due && !names_one && !word.starts_with('#') && word != "quorumscope" {
-                pinned += &header_line;
-                is_due = false;
-            }
-            pinned += line;
-        }
-        *block = pinned;
+    /// The behaviour of this release, unless it is today's.
+    pub(super) fn earlier_behaviour(&self) -> Option<u32> {
+        (1..BEHAVIOUR).find(|behaviour| first_release_of(*behaviour) == Some(self.name))
     }
 
     /// A chapter as this release had it, if it is built in.
@@ -86,13 +65,6 @@ impl Release {
         released.text = pieces.join("\n\n") + "\n";
         Some(released)
     }
-}
-
-/// The number of a line `behaviour` that does not say `question` yet.
-fn named_behaviour(line: &str) -> Option<&str> {
-    let mut words = line.split_whitespace();
-    let number = (words.next() == Some("behaviour")).then(|| words.next())??;
-    Some(number.trim_end_matches(';')).filter(|_| words.next() != Some("question"))
 }
 
 #[cfg(test)]

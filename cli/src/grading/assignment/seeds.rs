@@ -22,6 +22,8 @@ pub(super) struct Runs {
     pub(super) block: String,
     /// See [`Extracted::is_built_in`].
     pub(super) is_built_in: bool,
+    /// The behaviour under which the question runs, if an earlier release has asked it.
+    behaviour: Option<u32>,
     /// The seeds that students get, the question's own first. They repeat if there are fewer than wanted.
     seeds: Vec<Seed>,
     /// The same if the answer were allowed to vary. Links from before a `varies` was added have these.
@@ -33,13 +35,17 @@ pub(super) struct Runs {
 
 impl Runs {
     /// Runs a question with its own seed, and with the first other seeds that suit it.
-    pub(super) fn find(question: &Extracted, wanted: usize) -> Result<Self, String> {
+    pub(super) fn find(
+        question: &Extracted,
+        wanted: usize,
+        behaviour: Option<u32>,
+    ) -> Result<Self, String> {
         let block = if wanted > 1 {
             without_digest(&question.exercise.block)
         } else {
             question.exercise.block.clone()
         };
-        let own = run(&block, question.seed).map_err(|why| {
+        let own = run(&block, question.seed, behaviour).map_err(|why| {
             format!(
                 "{}: this question cannot be handed in. {why}",
                 question.place
@@ -49,6 +55,7 @@ impl Runs {
         let mut runs = Self {
             block,
             is_built_in: question.is_built_in,
+            behaviour,
             seeds: vec![question.seed],
             any_answer: vec![question.seed],
             limit: if why_one_seed(&own).is_some() {
@@ -63,7 +70,7 @@ impl Runs {
                 break;
             }
             // Captions name the leader.
-            let Some(trial) = run(&runs.block, Some(seed))
+            let Some(trial) = run(&runs.block, Some(seed), behaviour)
                 .ok()
                 .filter(|trial| roles(trial) == roles(&own))
             else {
@@ -87,7 +94,7 @@ impl Runs {
         let mut trials = self.trials.borrow_mut();
         trials
             .entry(seed)
-            .or_insert_with(|| run(&self.block, seed).ok().map(Rc::new))
+            .or_insert_with(|| run(&self.block, seed, self.behaviour).ok().map(Rc::new))
             .clone()
     }
 
@@ -167,9 +174,9 @@ impl Runs {
     }
 }
 
-fn run(block: &str, seed: Seed) -> Result<Trial, String> {
+fn run(block: &str, seed: Seed, behaviour: Option<u32>) -> Result<Trial, String> {
     let line = seed.map(|seed| format!("seed {seed}\n"));
-    Trial::of(&(line.unwrap_or_default() + block))
+    Trial::of(&(line.unwrap_or_default() + block), behaviour)
 }
 
 /// Why nothing could show that a question still works under another seed.

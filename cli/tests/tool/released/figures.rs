@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::fs;
 
 use quorumscope_core::history::BEHAVIOUR;
-use quorumscope_tests::released::{RELEASES, Release, releases_with, root, samples};
+use quorumscope_tests::released::{
+    CHANGED_ANSWER, RELEASES, Release, releases_with, root, samples,
+};
 
 use super::{Tool, files_with, json, scratch};
 use crate::process::{self, Output};
@@ -38,7 +40,12 @@ fn recorded_figures_keep_their_runs_and_their_answers_and_their_record_is_renewe
             "{out}{err}"
         );
         assert_eq!(out.matches("This runs differently").count(), changed.len());
-        assert!(!out.contains("The right answer was"), "{out}");
+        let changed_answers = usize::from(CHANGED_ANSWER.starts_with(release.folder));
+        assert_eq!(
+            out.matches("The right answer was").count(),
+            changed_answers,
+            "{out}"
+        );
         assert_eq!((code, &*err), (i32::from(!changed.is_empty()), ""));
         let renewed = json(&fs::read_to_string(copy).unwrap());
         assert_eq!(renewed["behaviour"], BEHAVIOUR);
@@ -71,7 +78,11 @@ fn courses_pass_the_check_against_their_records() {
     for (release, course, record) in courses {
         let pages = pages_of(release, course);
         let (code, out, err) = release.call(&format!("check {pages} --against {record}"), None);
-        assert!(code == 0 && out.contains("ok  "), "{out}{err}");
+        let mut changed = release.changed_figures.to_vec();
+        changed.retain(|file| file.starts_with(&format!("{course}/")));
+        assert_eq!(files_with("failed", &out), changed, "{out}{err}");
+        assert_eq!(code, i32::from(!changed.is_empty()), "{out}{err}");
+        assert!(out.contains("ok  ") || !changed.is_empty(), "{out}{err}");
     }
 }
 

@@ -22,8 +22,9 @@ fn paths_keep_their_answers_and_effects() {
 
 #[test]
 fn comparisons_keep_their_fields_and_values() {
-    // The scripts name no release, and today's client reconnects sooner.
-    assert_reports("compare", "compare - --json", "set quick-reconnect off");
+    // The scripts name no release, and today's client reconnects sooner and in another order.
+    let header = "set quick-reconnect off\nset shuffle-servers off";
+    assert_reports("compare", "compare - --json", header);
 }
 
 #[test]

@@ -5,7 +5,9 @@ use std::fs;
 use std::path::Path;
 
 use quorumscope_core::history::{is_comparable, release_of};
-use quorumscope_tests::released::{Release, WITH_CUT_CLIENTS, releases_with};
+use quorumscope_tests::released::{
+    DISRUPTION, Release, WITH_CUT_CLIENTS, WITH_MOVING_CLIENTS, releases_with,
+};
 
 use super::{Tool, files_with, scratch};
 use crate::{process, sample};
@@ -62,6 +64,7 @@ fn scenarios_pass_and_end_as_recorded_unless_they_meet_a_correction() {
             let entry = record["figures"].get(file).expect(file);
             let entry = ["script", "digest", "answers"].map(|field| entry[field].to_string());
             is_comparable(behaviour)
+                && *file != file_of(DISRUPTION)
                 && seen.insert((release.read(file), entry, changed.contains(file)))
         });
         if !files.is_empty() {
@@ -77,29 +80,38 @@ fn scenarios_pass_and_end_as_recorded_unless_they_meet_a_correction() {
 #[test]
 fn a_record_of_internal_digests_raises_no_alarm_and_says_what_is_not_compared() {
     let release = Release::of("ac2cf1b");
-    let scenarios = release.files("scenarios").join(" ");
+    let mut scenarios = release.files("scenarios");
+    scenarios.retain(|file| *file != file_of(DISRUPTION));
+    let scenarios = scenarios.join(" ");
     let out = release.tool(&format!(
         "check {scenarios} --against scenario-digests.json"
     ));
     let notice = out.lines().next().unwrap();
     assert!(notice.contains("cannot compare its digests"), "{notice}");
-    assert_eq!(files_with("ok", &out).len(), 77);
+    assert_eq!(files_with("ok", &out).len(), 76);
 }
 
-#[test]
-fn a_setting_brings_back_the_scenarios_whose_clients_are_cut_off() {
-    let (release, folder) = (Release::of("69e80d55"), scratch("behaviour-16"));
+/// Asserts that scenarios of a release end as recorded once their headers have a setting.
+fn assert_brought_back(release: &str, scenarios: &[&str], setting: &str) {
+    let (release, folder) = (Release::of(release), scratch(&setting.replace(' ', "-")));
     fs::create_dir_all(folder.join("scenarios")).unwrap();
-    let files: Vec<_> = WITH_CUT_CLIENTS.iter().copied().map(file_of).collect();
+    let files: Vec<_> = scenarios.iter().copied().map(file_of).collect();
     for file in &files {
         let script = release.read(file);
-        let older = script.replacen("\nuntil ", "\nset behaviour-16 on\nuntil ", 1);
+        let older = script.replacen("\n\n", &format!("\nset {setting}\n\n"), 1);
         fs::write(folder.join(file), older).unwrap();
     }
     let mut check = process::command(&format!("check {} --against", files.join(" ")));
     check.arg(release.path().join("scenario-digests.json"));
     let out = process::output(check.current_dir(folder), "").out;
     assert_eq!(files_with("ok", &out), files, "{out}");
+}
+
+#[test]
+fn a_setting_brings_back_the_scenarios_that_meet_its_correction() {
+    assert_brought_back("69e80d55", WITH_CUT_CLIENTS, "behaviour-16 on");
+    assert_brought_back("e0a49b40", WITH_MOVING_CLIENTS, "shuffle-servers off");
+    assert_brought_back("e0a49b40", &[DISRUPTION], "ignore-outsiders off");
 }
 
 #[test]

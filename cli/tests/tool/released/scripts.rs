@@ -3,7 +3,9 @@
 use std::fs;
 use std::path::Path;
 
-use quorumscope_tests::released::{Release, assert_view, read_json, root, samples_since};
+use quorumscope_tests::released::{
+    KEPT_BY_SETTING, Release, SLOW_CLIENT, assert_view, read_json, root, samples_since,
+};
 use serde_json::{Value, json};
 
 use super::{Tool, json, scratch};
@@ -26,6 +28,10 @@ fn last_view(script: &Path) -> Value {
 fn scripts_end_in_their_state() {
     for script in samples_since(FIRST, &["links", "questions", "runs", "scripts"], ".scope") {
         let view = last_view(&root().join(format!("{script}.scope")));
+        // `tests/native/released.rs` compares the scripts that need a setting now.
+        if script == SLOW_CLIENT || KEPT_BY_SETTING.iter().any(|(name, _)| *name == script) {
+            continue;
+        }
         let state = read_json(&format!("{script}.state.json"));
         assert_view(&script, &view, state.get("end").unwrap_or(&state));
     }

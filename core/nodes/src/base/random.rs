@@ -23,6 +23,13 @@ pub enum Stream {
     Server(u16),
     /// One client's choices; the client's position.
     Client(u8),
+    /// The order in which one client process tries the servers.
+    ServerOrder {
+        /// The client's position.
+        client: u8,
+        /// How many connections earlier processes of that client have opened, so that each process gets a new order.
+        connections: u64,
+    },
     /// Faults and operations that a fuzzer makes up.
     Workload,
 }
@@ -36,6 +43,10 @@ impl Stream {
             Self::Workload => 3,
             Self::Server(number) => 0x1_0000 + number as u64,
             Self::Client(position) => 0x2_0000 + position as u64,
+            Self::ServerOrder {
+                client,
+                connections,
+            } => 0x3_0000 + client as u64 + (connections << 32),
         }
     }
 }
@@ -55,6 +66,13 @@ impl Random {
     /// The next 64 random bits.
     pub fn draw(&mut self) -> u64 {
         self.0.next_u64()
+    }
+
+    /// Puts the items into a random order, of which each is equally likely (Fisher and Yates).
+    pub fn shuffle<T>(&mut self, items: &mut [T]) {
+        for last in (1..items.len()).rev() {
+            items.swap(last, Bits(self.draw()).below(last as u64 + 1) as usize);
+        }
     }
 }
 
@@ -101,6 +119,19 @@ mod tests {
         assert_eq!(drawn, (0..3).map(|_| again.draw()).collect::<Vec<_>>());
         assert_ne!(drawn[0], Random::new(42, Stream::Connections).draw());
         assert_ne!(drawn[0], Random::new(43, Stream::Network).draw());
+    }
+
+    #[test]
+    fn a_shuffle_gives_every_order_about_equally_often() {
+        let mut random = Random::new(1, Stream::Workload);
+        let mut counts = std::collections::BTreeMap::new();
+        for _ in 0..6_000 {
+            let mut items = [1, 2, 3];
+            random.shuffle(&mut items);
+            *counts.entry(items).or_insert(0) += 1;
+        }
+        assert_eq!(counts.len(), 6);
+        assert!(counts.values().all(|count| (900..1_100).contains(count)));
     }
 
     #[test]

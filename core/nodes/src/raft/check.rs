@@ -41,6 +41,9 @@ pub enum Check {
     Loyal {
         leader: Option<ServerId>,
     },
+    Outsider {
+        candidate: ServerId,
+    },
     AskForPreVotes {
         term: Term,
     },

@@ -33,7 +33,7 @@ pub(super) struct Election {
     pub(super) timeout: Duration,
     /// When the server last stood for election, or was told to.
     pub(super) stood_at: Time,
-    /// When the server last heard from a leader. Only loyal voters and strict pre-votes need this.
+    /// When the server last heard from a leader. Only loyal voters, strict pre-votes and `ignore_outsiders` need this.
     pub(super) leader_heard_at: Option<Time>,
     /// An operator sets this.
     pub(super) priority: u8,

@@ -55,6 +55,12 @@ defaults! {
         /// Whether a leader steps down when it loses its majority, and voters ignore candidates while
         /// they hear a leader (dissertation §6.2, §4.2.3).
         pub check_quorum: bool = false,
+        /// Whether a leader and the servers that hear it ignore a candidate outside their configuration, so that a removed
+        /// server cannot depose leaders (dissertation §4.2.3).
+        pub ignore_outsiders: bool = true,
+        /// How long a server may serve its clients without hearing of a majority. Zero leaves the choice to
+        /// [`Self::unheard_limit`]. The replica itself does not read this.
+        pub majority_timeout: Duration = Duration::ZERO,
         /// Whether a leader reads under a lease while it has one (dissertation §6.4.1).
         pub lease_reads: bool = false,
         /// How much faster or slower than true time a server's clock may run, in parts per million: a
@@ -136,6 +142,17 @@ pub enum SettingsError {
 }
 
 impl Settings {
+    /// How long a server may go unheard before it sends its clients away, where sessions are measured in `tick`. By default
+    /// that is three ticks, like Zab's `sync-limit`, or three heartbeats. Sessions do not grow with the election timeout, so
+    /// neither does this limit.
+    pub fn unheard_limit(&self, tick: Duration) -> Duration {
+        if self.majority_timeout == Duration::ZERO {
+            tick.max(self.heartbeat) * 3
+        } else {
+            self.majority_timeout
+        }
+    }
+
     /// Checks that a cluster with these settings can work.
     pub fn validate(&self) -> Result<(), SettingsError> {
         let (least, most) = self.election_timeout;

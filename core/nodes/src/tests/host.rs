@@ -174,6 +174,7 @@ impl Host {
         let settings = client::Settings {
             servers: self.ids(),
             first: None,
+            shuffle: None,
             timeout,
             tick: TICK,
             read_only: false,

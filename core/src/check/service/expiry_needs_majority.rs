@@ -5,7 +5,7 @@
 //! with a paused leader is not judged.
 
 use super::expiries::{Expiry, Stage};
-use super::timing::Timing;
+use super::timing::{Timing, Unjudged};
 use crate::check::{Clash, Invariant, Property};
 use crate::explain::Rule;
 use crate::ids::EventId;
@@ -20,6 +20,8 @@ struct Outage {
     /// By this time, every leader has noticed the outage.
     noticed: Time,
     ended: Time,
+    /// Whether the run met the assumptions on time meanwhile.
+    is_timely: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -31,6 +33,7 @@ pub(in crate::check) struct ExpiryNeedsMajority {
     lasting: Option<(Time, (u64, u64))>,
     /// The latest outage that was long enough to be noticed.
     latest: Option<Outage>,
+    pub(in crate::check) unjudged: Unjudged,
 }
 
 impl Invariant for ExpiryNeedsMajority {
@@ -51,8 +54,11 @@ impl Invariant for ExpiryNeedsMajority {
         let Expiry { client, leader, .. } = *expiry;
         if !(outage.noticed..outage.ended + expiry.timeout).contains(&expiry.proposed_at)
             || world.past.disturbances.has_shared_session
-            || Timing::of(world, world.now().since(outage.began)).is_none()
         {
+            return Ok(());
+        }
+        if !outage.is_timely || Timing::of(world, world.now().since(outage.began)).is_none() {
+            self.unjudged.note(world);
             return Ok(());
         }
         let Outage { began, ended, .. } = outage;
@@ -87,9 +93,9 @@ impl ExpiryNeedsMajority {
     #[cold]
     fn follow_disturbance(&mut self, world: &World) {
         let (now, settings) = (world.now(), world.settings());
-        if let Some((began, _)) = self.lasting.take()
-            && let Some(timing) = Timing::of(world, now.since(began))
-        {
+        if let Some((began, _)) = self.lasting.take() {
+            let met = Timing::of(world, now.since(began));
+            let timing = met.unwrap_or_else(|| Timing::of_settings(settings));
             let mut noticed = began + timing.unheard_limit + (timing.period + timing.latency) * 2;
             if !settings.protocol.runs_raft() {
                 // A Zab leader counts a learner that is still synchronising for all of `init-limit`.
@@ -100,6 +106,7 @@ impl ExpiryNeedsMajority {
                     began,
                     noticed,
                     ended: now,
+                    is_timely: met.is_some(),
                 });
             }
         }

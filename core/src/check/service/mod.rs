@@ -27,3 +27,4 @@ pub(super) use sequential_names::SequentialNames;
 pub(super) use session_timeouts::SessionTimeouts;
 pub(super) use timely_disconnects::TimelyDisconnects;
 pub(super) use timely_removals::TimelyRemovals;
+pub(crate) use timing::TimingGap;

@@ -5,15 +5,15 @@
 //! the server's close, and a process that resumes acts on old news, so the check then waits until both have worn off.
 
 use super::expiries::{Expiry, Stage};
-use super::timing::{Timing, is_past, unheard_limit};
+use super::timing::{Timing, Unjudged, is_past, unheard_limit};
 use crate::check::{Clash, Invariant, Property};
-use crate::client::{Client, State, silence_limit};
+use crate::client::{Client, State};
 use crate::explain::Rule;
 use crate::inspect::InspectClient;
 use crate::server::Server;
 use crate::sim::health::Health;
 use crate::sim::{ClientNode, World};
-use crate::time::Time;
+use crate::time::{Duration, Time};
 
 /// A client that was still connected when its session expired.
 #[derive(Clone, Debug)]
@@ -27,6 +27,7 @@ struct Believer {
 #[derive(Clone, Debug, Default)]
 pub(in crate::check) struct TimelyDisconnects {
     believers: Vec<Believer>,
+    pub(in crate::check) unjudged: Unjudged,
 }
 
 impl Invariant for TimelyDisconnects {
@@ -66,7 +67,7 @@ impl TimelyDisconnects {
         for believer in &mut self.believers {
             if believer.next_look <= world.now() {
                 believer.next_look = world.now() + world.settings().tick;
-                believer.judge(world)?;
+                believer.judge(world, &mut self.unjudged)?;
             }
         }
         Ok(())
@@ -85,11 +86,17 @@ impl Believer {
         (believes && !node.is_killed()).then_some(client)
     }
 
-    fn judge(&self, world: &World) -> Result<(), Clash> {
+    fn judge(&self, world: &World, unjudged: &mut Unjudged) -> Result<(), Clash> {
         let (Some(process), Some(path)) = (self.client(world), &self.expiry.ephemeral) else {
             return Ok(());
         };
-        if !self.should_know(world, process) {
+        let aftermath = unheard_limit(world.settings()) * 3 + process.timeout() * 2;
+        if !self.should_know(world, process, aftermath) {
+            return Ok(());
+        }
+        let timing = Timing::of(world, aftermath);
+        if timing.is_none_or(|timing| timing.short_session(process.timeout()).is_some()) {
+            unjudged.note(world);
             return Ok(());
         }
         let Expiry { client, leader, .. } = self.expiry;
@@ -108,11 +115,11 @@ impl Believer {
         })
     }
 
-    /// Whether a client of ZooKeeper would have lost its connection by now.
-    fn should_know(&self, world: &World, process: &Client) -> bool {
+    /// Whether a client of ZooKeeper would have lost its connection by now, in a run that meets the assumptions on time. An
+    /// earlier fault has worn off after `aftermath`.
+    fn should_know(&self, world: &World, process: &Client, aftermath: Duration) -> bool {
         let (client, server) = (self.expiry.client, process.server());
         let disturbances = world.past.disturbances;
-        let aftermath = unheard_limit(world) * 3 + process.timeout() * 2;
         if world.client(client).is_some_and(ClientNode::is_paused)
             || disturbances.has_shared_session
             || !is_past(world, disturbances.earlier, aftermath)
@@ -130,13 +137,6 @@ impl Believer {
         // A Zab leader counts a learner that is still synchronising for all of `init-limit`.
         let leader = world.server(server).and_then(Server::leader);
         let replica = leader.and_then(|leader| health.zab(leader));
-        if replica.is_some_and(|leader| leader.learners().any(|(.., is_up_to_date)| !is_up_to_date))
-        {
-            return false;
-        }
-        Timing::of(world, aftermath).is_some_and(|timing| {
-            let round_trips = (timing.latency + timing.client_latency) * 2;
-            timing.unheard_limit + timing.period + round_trips <= silence_limit(process.timeout())
-        })
+        replica.is_none_or(|leader| leader.learners().all(|(.., is_up_to_date)| is_up_to_date))
     }
 }

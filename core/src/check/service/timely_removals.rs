@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use super::timing::{Timing, unheard_limit};
+use super::timing::{Timing, Unjudged, unheard_limit};
 use crate::check::clients::history::{Call, History};
 use crate::check::{Clash, Invariant, Property};
 use crate::explain::Rule;
@@ -46,6 +46,7 @@ pub(in crate::check) struct TimelyRemovals {
     dead: Vec<(SessionId, Time)>,
     /// The newest mortal znodes.
     mortals: Vec<Mortal>,
+    pub(in crate::check) unjudged: Unjudged,
 }
 
 impl Invariant for TimelyRemovals {
@@ -128,7 +129,8 @@ impl TimelyRemovals {
             let earlier = known.iter().find(|(dead, _)| *dead == id);
             let since = earlier.map_or(world.now(), |(_, since)| *since);
             self.dead.push((id, since));
-            if is_overdue(world, leader, since, longest_timeout(world, session)) {
+            let wait = longest_timeout(world, session);
+            if is_overdue(world, leader, (since, wait), &mut self.unjudged) {
                 let reason = format!("has heard nothing of session {id} since {since} or earlier");
                 return Err(still_there(leader, &format!("session {id}"), reason));
             }
@@ -162,7 +164,12 @@ impl TimelyRemovals {
             let earlier = earlier.filter(|(_, known)| *known == changed);
             let since = earlier.map_or(world.now(), |(since, _)| since);
             mortal.due = Some((since, changed));
-            if is_overdue(world, leader, since, world.settings().sweep) {
+            if is_overdue(
+                world,
+                leader,
+                (since, world.settings().sweep),
+                &mut self.unjudged,
+            ) {
                 let reason = format!("{} has been {state} since {since} or earlier", mortal.path);
                 return Err(still_there(leader, &mortal.path, reason));
             }
@@ -213,17 +220,27 @@ fn longest_timeout(world: &World, session: &Session) -> Duration {
 }
 
 /// Whether the leader has had `wait` since then, and time to spare, and has committed all that it has proposed.
-fn is_overdue(world: &World, leader: &Server, since: Time, wait: Duration) -> bool {
+fn is_overdue(
+    world: &World,
+    leader: &Server,
+    (since, wait): (Time, Duration),
+    unjudged: &mut Unjudged,
+) -> bool {
     let waited = world.now().since(since);
     let is_idle = || match leader.zab() {
         Some(replica) => replica.outstanding().next().is_none(),
         None => leader.outline().applied == leader.outline().last,
     };
-    waited > wait + unheard_limit(world) * 2
-        && is_idle()
-        // A leader that refuses a proposal for this limit tries again only after another wait.
-        && world.settings().raft.max_uncommitted_bytes == 0
-        && Timing::of(world, waited).is_some()
+    if waited <= wait + unheard_limit(world.settings()) * 2 || !is_idle() {
+        return false;
+    }
+    // A leader that refuses a proposal for this limit tries again only after another wait.
+    let is_judged =
+        world.settings().raft.max_uncommitted_bytes == 0 && Timing::of(world, waited).is_some();
+    if !is_judged {
+        unjudged.note(world);
+    }
+    is_judged
 }
 
 fn still_there(leader: &Server, what: &str, reason: String) -> Clash {

@@ -2,12 +2,57 @@
 //!
 //! Crashes, pauses and cuts are allowed. But clocks must not drift, and a link or disk that works must be fast and reliable.
 
-use crate::sim::{LinkSettings, World};
+use thiserror::Error;
+
+use crate::check::Doubt;
+use crate::client::silence_limit;
+use crate::ids::EventId;
+use crate::sim::{LinkSettings, Settings, World};
 use crate::time::{Duration, Time};
+use crate::zookeeper::negotiate;
 use crate::{raft, zab};
 
-/// Under Raft, a server may go unheard for as many ticks as Zab's `sync-limit` allows by default.
-const UNHEARD_TICKS: u64 = 3;
+/// Why the promises that depend on time may not hold under some settings. `Display` writes a warning.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
+pub(crate) enum TimingGap {
+    #[error(
+        "a session of {timeout} can expire while its client is still connected and holds a lock, because a server without a \
+         majority may serve on for {serves_on}. To keep the promise `timely_disconnects`, use a `session-timeout` of {}ms or \
+         more",
+        (.serves_on.as_micros() * 3).div_ceil(2_000)
+    )]
+    ShortSession {
+        timeout: Duration,
+        serves_on: Duration,
+    },
+    #[error(
+        "with links or disks as slow or unreliable as these, a session can expire while its client is still connected. The \
+         promises `timely_disconnects`, `expiry_needs_majority` and `timely_removals` may not be decided"
+    )]
+    SlowHardware,
+}
+
+impl TimingGap {
+    /// The gap for a client that asks for this session timeout, in a run without faults of links, disks or clocks.
+    pub(crate) fn of(settings: &Settings, timeout: Duration) -> Option<Self> {
+        let timing = Timing::of_settings(settings);
+        if timing.is_fast(settings)
+            && is_reliable(&settings.link)
+            && settings.disk_bandwidth.is_unlimited()
+        {
+            timing.short_session(negotiate(timeout, settings.tick))
+        } else {
+            Some(Self::SlowHardware)
+        }
+    }
+
+    /// The gap for a client with the default timeout, if the timers alone cause one.
+    pub(crate) fn of_timers(settings: &Settings) -> Option<Self> {
+        let timeout = negotiate(settings.session_timeout, settings.tick);
+        Timing::with(settings, Duration::ZERO, Duration::ZERO).short_session(timeout)?;
+        Self::of(settings, timeout)
+    }
+}
 
 /// The bounds on time in a run that meets the assumptions.
 #[derive(Clone, Copy, Debug)]
@@ -51,29 +96,70 @@ impl Timing {
             let (_, slowest) = network.latency_between(client.into(), client.into());
             client_latency = client_latency.max(slowest);
         }
+        Some(Self::with(settings, latency, client_latency))
+            .filter(|timing| timing.is_fast(settings))
+    }
+
+    /// The bounds of the links and disks that a run begins with.
+    pub(super) fn of_settings(settings: &Settings) -> Self {
+        let latency = settings.link.latency.1.max(settings.storage);
+        Self::with(settings, latency, settings.client_latency.1)
+    }
+
+    fn with(settings: &Settings, latency: Duration, client_latency: Duration) -> Self {
         let half_tick = settings.tick.fraction(1, 2);
         let period = if settings.protocol.runs_raft() {
             half_tick.max(settings.raft.heartbeat)
         } else {
             half_tick
         };
-        let unheard_limit = unheard_limit(world);
-        let is_fast =
-            latency + client_latency <= half_tick && (period + latency * 2) * 2 <= unheard_limit;
-        is_fast.then_some(Self {
-            unheard_limit,
+        Self {
+            unheard_limit: unheard_limit(settings),
             period,
             latency,
             client_latency,
-        })
+        }
+    }
+
+    /// Whether a message takes little of a tick, and a server answers a heartbeat well within the limit.
+    fn is_fast(&self, settings: &Settings) -> bool {
+        self.latency + self.client_latency <= settings.tick.fraction(1, 2)
+            && (self.period + self.latency * 2) * 2 <= self.unheard_limit
+    }
+
+    /// The gap, if a session with this timeout can expire before a server without a majority has sent its client away.
+    pub(super) fn short_session(&self, timeout: Duration) -> Option<TimingGap> {
+        let serves_on = self.unheard_limit + self.period + (self.latency + self.client_latency) * 2;
+        (serves_on > silence_limit(timeout))
+            .then_some(TimingGap::ShortSession { timeout, serves_on })
+    }
+}
+
+/// The first event at which a check has seen its promise fail, in a run that does not meet the assumptions.
+#[derive(Clone, Copy, Debug, Default)]
+pub(in crate::check) struct Unjudged(Option<EventId>);
+
+impl Unjudged {
+    /// Notes such an event. If the protocol is broken, its own invariants report the harm instead, and the clients
+    /// of earlier releases were promised nothing.
+    pub(super) fn note(&mut self, world: &World) {
+        if is_protocol_intact(world) && world.settings().quick_reconnect {
+            self.0.get_or_insert(world.event());
+        }
+    }
+
+    /// The doubt after `event`.
+    pub(in crate::check) fn doubt(self, event: EventId) -> Option<Doubt> {
+        self.0
+            .filter(|since| *since <= event)
+            .map(|_| Doubt::Timing)
     }
 }
 
 /// See [`Timing::unheard_limit`].
-pub(super) fn unheard_limit(world: &World) -> Duration {
-    let settings = world.settings();
+pub(super) fn unheard_limit(settings: &Settings) -> Duration {
     if settings.protocol.runs_raft() {
-        (settings.tick * UNHEARD_TICKS).max(settings.raft.election_timeout.1)
+        settings.raft.unheard_limit(settings.tick)
     } else {
         settings.tick * u64::from(settings.zab.sync_limit)
     }

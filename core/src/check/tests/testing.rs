@@ -53,13 +53,15 @@ impl Storm {
                 heartbeat: [ms(35), ms(20)][draw(2) as usize],
                 snapshot_every: [0, 0, 3, 10][draw(4) as usize],
                 snapshot_keep: [0, 2, 4][draw(3) as usize],
+                ignore_outsiders: rules == Rules::default(),
                 ..raft::Settings::default()
             },
             snapshot_chunk: [100, 400, 1_000][draw(3) as usize],
             rules,
-            // Some seeds that show a missing rule are one in thousands, and hold only with these two older settings.
+            // Some seeds that show a missing rule are one in thousands, and hold only with the settings of older releases.
             behaviour_16: rules != Rules::default(),
             quick_reconnect: rules == Rules::default(),
+            shuffle_servers: rules == Rules::default(),
             ..Settings::default()
         };
         let mut world = World::new(settings);
@@ -106,6 +108,7 @@ impl Storm {
             zab_rules: rules,
             behaviour_16: rules != zab::Rules::default(),
             quick_reconnect: rules == zab::Rules::default(),
+            shuffle_servers: rules == zab::Rules::default(),
             ..storm.world.settings().clone()
         };
         storm.world = World::new(settings);

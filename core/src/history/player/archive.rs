@@ -297,8 +297,8 @@ impl Restorer {
         // A source that was written by hand names no behaviour, so the first branch tells how it has run.
         let mut earlier = plans[0].header.settings.clone();
         earlier.retain(crate::script::Setting::keeps_earlier_behaviour);
-        let player =
-            Player::open_with(&archive.source, &earlier).map_err(|errors| errors.to_string())?;
+        let player = Player::open_with(&archive.source, None, &earlier)
+            .map_err(|errors| errors.to_string())?;
         // The source gives the commands before the reader's first act.
         let first_act = archive.branches[0].acts.first().copied();
         Ok(Self {

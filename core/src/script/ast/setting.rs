@@ -268,6 +268,12 @@ settings! {
         "Whether a cut loses the messages on a client's connection, as it did up to release 0.1.7, which older recordings imply: on or off";
     LockTimeouts "lock-timeouts" under Leases: Count("a number of election timeouts", 1, 1_000) in lock_timeouts,
         "How many election timeouts the lease of a lock lasts, unless its client names a time to live";
+    ShuffleServers "shuffle-servers" under Service: Switch in shuffle_servers,
+        "Whether each client tries the servers in a random order of its own, as ZooKeeper's clients do: on or off";
+    IgnoreOutsiders "ignore-outsiders" under PlainRaft: Switch in raft.ignore_outsiders,
+        "Whether a server that hears a leader ignores a candidate outside its configuration, such as a removed server: on or off";
+    MajorityTimeout "majority-timeout" under PlainRaft: Duration(Duration::ZERO, MINUTE) in raft.majority_timeout,
+        "How long a server without a majority serves on before it sends its clients away; 0ms for three ticks or three heartbeat intervals, whichever is longer";
 }
 
 #[derive(Clone, Copy)]
@@ -280,6 +286,9 @@ struct Row {
 
 /// The last behaviour in which a Raft leader served clients without a majority, and clients reconnected slowly.
 const LAST_WITHOUT_MAJORITY_RULE: u32 = 17;
+
+/// The last behaviour in which a Raft server without a majority served on for its longest election timeout.
+const LAST_WITH_LONG_MAJORITY_TIMEOUT: u32 = 18;
 
 /// The protocol or service that alone has a setting.
 #[derive(Clone, Copy)]
@@ -359,13 +368,17 @@ const EARLIER_BEHAVIOURS: [(u32, Setting); 2] = [
 ];
 
 /// Each default that has changed, with the last behaviour that had it.
-const EARLIER_DEFAULTS: [(u32, Setting); 1] = [(17, Setting::LockTimeouts(1))];
+const EARLIER_DEFAULTS: [(u32, Setting); 3] = [
+    (17, Setting::LockTimeouts(1)),
+    (18, Setting::ShuffleServers(false)),
+    (18, Setting::IgnoreOutsiders(false)),
+];
 
 impl Setting {
     /// Whether it makes a run behave as in an earlier release.
     pub fn keeps_earlier_behaviour(&self) -> bool {
         let mut earlier = EARLIER_BEHAVIOURS.iter().chain(&EARLIER_DEFAULTS);
-        earlier.any(|(_, setting)| setting == self)
+        matches!(self, Self::MajorityTimeout(_)) || earlier.any(|(_, setting)| setting == self)
     }
 
     /// The servers that the setting mainly belongs to. Small systems share some settings: see [`Self::applies_to`].
@@ -453,7 +466,22 @@ impl Header {
                 && self.settings.iter().all(|own| own.name() != default.name())
         });
         let defaults = defaults.map(|(_, default)| *default);
-        self.implied_switch().into_iter().chain(defaults).collect()
+        let timeout = oldest
+            .filter(|oldest| *oldest <= LAST_WITH_LONG_MAJORITY_TIMEOUT)
+            .and_then(|_| self.earlier_majority_timeout());
+        let switch = self.implied_switch().into_iter();
+        switch.chain(defaults).chain(timeout).collect()
+    }
+
+    /// The `majority-timeout` of an earlier release, if today's differs under this header's timers.
+    fn earlier_majority_timeout(&self) -> Option<Setting> {
+        let sim::Settings { raft, tick, .. } = self.world().ok()?;
+        let earlier = (tick * 3).max(raft.election_timeout.1).min(MINUTE);
+        let setting = Setting::MajorityTimeout(earlier);
+        let is_needed = setting.applies_to(self.protocol)
+            && self.settings.iter().all(|own| own.name() != setting.name())
+            && earlier != raft.unheard_limit(tick);
+        is_needed.then_some(setting)
     }
 
     fn implied_switch(&self) -> Option<Setting> {

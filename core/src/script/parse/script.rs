@@ -6,7 +6,7 @@ use super::error::{Error, Errors, Problem};
 use super::expected::nearest;
 use super::given;
 use super::problems::GivenProblem;
-use super::settings::{cause, settings_warnings};
+use super::settings::{cause, settings_warnings, timing_warning};
 use super::shell::is_set_of_znode;
 use super::step::{HEADER, HeaderLine, SERVERS, header_line, step};
 use super::typography::is_invisible;
@@ -34,17 +34,21 @@ pub fn parse(text: &str) -> Result<Script, Errors> {
 /// Reads a script that a cluster is to run, and what the cluster is made of. Beside what [`parse`] refuses, every rule that
 /// is switched off must exist, and it must be possible to build servers with the settings.
 pub fn read(text: &str) -> Result<(Script, sim::Settings), Errors> {
-    read_with_warnings(text).map(|(script, settings, _)| (script, settings))
+    read_with_warnings(text, None).map(|(script, settings, _)| (script, settings))
 }
 
-/// Like [`read`], with the warnings in the order of their lines.
+/// Like [`read`], with the warnings in the order of their lines. With the behaviour of a `hand_in`, the script is read as a
+/// question of that release, or of the release that the script names.
 pub(crate) fn read_with_warnings(
     text: &str,
+    hand_in: Option<u32>,
 ) -> Result<(Script, sim::Settings, Vec<Located<String>>), Errors> {
     let mut reader = Reader::new(&Names {
         rules: Some(Protocol::default()),
         ..Names::default()
     });
+    reader.header.behaviour = hand_in;
+    reader.is_question = hand_in.is_some();
     reader.lines(text);
     reader.refuse_disabled_protocol();
     let settings = reader.settings(text);
@@ -162,7 +166,7 @@ struct Reader {
     header: Header,
     /// Whether a line of the header is wrong.
     is_doubtful: bool,
-    /// Whether the line `behaviour` says that the script is a question.
+    /// Whether the script is a question, which keeps the answer that it had in its release.
     is_question: bool,
     /// The line on which each header line stands, by its subject.
     given: SortedMap<String, u32>,
@@ -273,6 +277,9 @@ impl Reader {
                     let warning = format!("these settings are unlikely to work: {fault}");
                     self.warn(self.line_of(&fault), warning);
                 }
+                if let Some((cause, gap)) = timing_warning(&self.header, &self.steps) {
+                    self.warn(self.line_of_setting(cause.map(Box::new)), gap.to_string());
+                }
                 Some(settings)
             }
             Err(fault) => {
@@ -313,8 +320,17 @@ impl Reader {
 
     /// The header line that causes a fault of the settings.
     fn line_of(&self, fault: &sim::SettingsError) -> u32 {
-        let subject = match cause(&self.header, fault) {
-            Some(setting) => HeaderLine::Set(Box::new(setting)).subject(),
+        let cause = cause(&self.header, |settings| {
+            let faults = settings_warnings(settings).unwrap_or_else(|error| vec![error]);
+            faults.contains(fault)
+        });
+        self.line_of_setting(cause.map(Box::new))
+    }
+
+    /// The line of a setting, or else the line that gives the number of servers.
+    fn line_of_setting(&self, setting: Option<Box<Setting>>) -> u32 {
+        let subject = match setting {
+            Some(setting) => HeaderLine::Set(setting).subject(),
             None => "servers".to_owned(),
         };
         self.given.get(&subject).copied().unwrap_or(1)
@@ -459,7 +475,7 @@ impl Reader {
                 is_question,
             } => {
                 self.header.behaviour = Some(number);
-                self.is_question = is_question;
+                self.is_question |= is_question;
             }
             HeaderLine::Set(setting) => self.header.settings.push(*setting),
             HeaderLine::Off(rule) => self.header.rules_off.push(rule),

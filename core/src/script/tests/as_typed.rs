@@ -136,7 +136,10 @@ fn doubtful_lines_run_with_one_warning() {
         let mut player = Player::open(&text).unwrap();
         player.advance(Duration::from_secs(3));
         assert_eq!(player.failures(), [], "{text}");
-        let [warning] = &player.warnings()[..] else {
+        // Slow links also get the warning about sessions, which `tests/native/verdicts.rs` checks.
+        let mut warnings = player.warnings();
+        warnings.retain(|warning| !warning.contains("timely_disconnects"));
+        let [warning] = &warnings[..] else {
             panic!("{text}: {:?}", player.warnings());
         };
         assert!(warning.starts_with(&format!("line {line}: ")), "{warning}");

@@ -161,7 +161,7 @@ fn data_that_are_nearly_a_flag_are_pointed_out_and_quotes_make_them_data() {
         "client A set /app session",
         "client A set /app -5",
     ] {
-        assert_eq!(read_with_warnings(line).unwrap().2, [], "{line}");
+        assert_eq!(read_with_warnings(line, None).unwrap().2, [], "{line}");
     }
 }
 
@@ -171,8 +171,8 @@ fn settings_that_cannot_work_together_are_told_at_their_line_and_hide_nothing() 
     let errors = read(text).unwrap_err().errors;
     let lines: Vec<u32> = errors.iter().map(|error| error.line).collect();
     assert_eq!(lines, [2, 4]);
-    let shorter = "set heartbeat 400ms\nset election-timeout 500ms..900ms\n";
-    assert_eq!(read_with_warnings(shorter).unwrap().2, []);
+    let shorter = "set heartbeat 400ms\nset election-timeout 500ms..900ms\nset tick 200ms\nset session-timeout 3s\n";
+    assert_eq!(read_with_warnings(shorter, None).unwrap().2, []);
 }
 
 #[test]

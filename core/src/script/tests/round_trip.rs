@@ -618,7 +618,7 @@ impl Generator {
             servers: MAX_SERVERS,
             seed: self.number(u64::MAX),
             // An older behaviour is read back with the settings that it implies.
-            behaviour: self.maybe(|g| g.number(u32::MAX.into()).max(18) as u32),
+            behaviour: self.maybe(|g| g.number(u32::MAX.into()).max(19) as u32),
             settings: self.settings(),
             rules_off: self
                 .maybe(|_| "up_to_date_vote".to_owned())

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use crate::client::{self, Client, Input, State, Timer};
 use crate::ids::{ClientId, ConnectionId, Endpoint, ServerId};
 use crate::machine::{ClientInput, ClientProgram};
-use crate::random::Bits;
+use crate::random::{Bits, Random, Stream};
 use crate::sim::clients::ClientMachine;
 use crate::sim::{Impossible, Node, World, WorldFact};
 use crate::spec::Ability;
@@ -189,9 +189,15 @@ impl World {
         let connections = earlier.map_or(0, |it| it.process.connections_opened());
         let mut random =
             earlier.map_or_else(|| self.client_stream(id), |it| it.machine.random.clone());
+        let order = Stream::ServerOrder {
+            client: id.position() as u8,
+            connections,
+        };
         let settings = client::Settings {
             servers: (1..=self.servers()).map(ServerId::new).collect(),
             first: server,
+            shuffle: (self.settings.shuffle_servers)
+                .then(|| Random::new(self.settings.seed, order)),
             timeout,
             tick: self.settings.tick,
             read_only,

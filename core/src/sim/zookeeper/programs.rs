@@ -69,6 +69,7 @@ impl World {
         let settings = client::Settings {
             servers: vec![server],
             first: None,
+            shuffle: None,
             timeout: handshake.timeout,
             tick: self.settings.tick,
             read_only: handshake.read_only,

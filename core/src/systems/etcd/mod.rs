@@ -146,10 +146,12 @@ impl Service for Etcd {
     type Fact = fact::Fact;
     type Operation = language::Operation;
 
-    /// etcd always checks the quorum, and has asked for pre-votes by default since 3.5.
+    /// etcd always checks the quorum, and has asked for pre-votes by default since 3.5. It turns removed members
+    /// away by its own list of them.
     fn configure(settings: &mut Settings) {
         settings.raft.check_quorum = true;
         settings.raft.pre_vote = PreVote::On;
+        settings.raft.ignore_outsiders = false;
     }
 
     fn operation(call: &Call) -> Self::Operation {

@@ -91,9 +91,10 @@ impl Turn {
             Fact::Raft(RaftFact::Campaign(CampaignFact::ForgotLeader { leader })) => {
                 Some(Self::Forgot(leader))
             }
-            Fact::Raft(RaftFact::Campaign(CampaignFact::Ignored { candidate, .. })) => {
-                Some(Self::Ignored(candidate))
-            }
+            Fact::Raft(RaftFact::Campaign(
+                CampaignFact::Ignored { candidate, .. }
+                | CampaignFact::IgnoredOutsider { candidate },
+            )) => Some(Self::Ignored(candidate)),
             Fact::Raft(RaftFact::Snapshot(SnapshotFact::Taken { .. }))
             | Fact::Zab(ZabFact::SnapshotTaken { .. }) => Some(Self::TookSnapshot),
             _ => None,

@@ -176,6 +176,11 @@ pub(super) fn against(health: Health<'_>, leader: ServerId) -> Option<Statement>
             || health.campaigns(*id) && health.term(*id) > health.term(leader)
     });
     let (urgency, claim) = match candidates.max_by_key(|id| health.term(*id)) {
+        // The members ignore this candidate, so their own waits matter more.
+        Some(id) if is_removed(id) && health.world.settings().raft.ignore_outsiders => (
+            Urgency::Notable,
+            stands(health, id, Chance::Removed(leader)),
+        ),
         Some(id) if is_removed(id) => (
             Urgency::Deciding,
             stands(health, id, Chance::Removed(leader)),

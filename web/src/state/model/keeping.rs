@@ -285,9 +285,22 @@ impl Model {
         }
     }
 
-    /// Whether the run has a setting that the recordings of an earlier release imply.
+    /// Whether the run has a setting that the recordings of an earlier release imply. Some of these settings are ordinary
+    /// choices, too, so they do not count if the reader has started the run with them.
     fn has_earlier_behaviour(&self) -> bool {
-        (self.player.header().settings.iter()).any(Setting::keeps_earlier_behaviour)
+        let source = script::parse(self.player.source()).ok();
+        let chosen =
+            source.filter(|source| source.steps.is_empty() && source.header.behaviour.is_none());
+        let is_chosen = |setting: &Setting| {
+            matches!(
+                setting,
+                Setting::ShuffleServers(_)
+                    | Setting::IgnoreOutsiders(_)
+                    | Setting::MajorityTimeout(_)
+            ) && (chosen.as_ref()).is_some_and(|source| source.header.settings.contains(setting))
+        };
+        let mut settings = self.player.header().settings.iter();
+        settings.any(|setting| setting.keeps_earlier_behaviour() && !is_chosen(setting))
     }
 
     /// The header of a next run with empty logs. Of the settings that a scenario has brought, only changed rules stay.

@@ -55,6 +55,11 @@ pub enum CampaignFact {
         /// The leader that the voter follows. The voter may have forgotten it in a restart.
         leader: Option<ServerId>,
     },
+    /// A server that hears a leader takes no notice of a candidate outside its configuration.
+    IgnoredOutsider {
+        /// The candidate.
+        candidate: ServerId,
+    },
     /// A loyal voter whose timer ran down too early does not stand for election.
     PutOff {
         /// The leader that the voter follows, if known.
@@ -98,6 +103,11 @@ const LOYALTY: Rule = Rule {
            candidates",
     source: "dissertation §4.2.3",
 };
+const OUTSIDERS: Rule = Rule {
+    text: "a server that hears a leader ignores a candidate outside its configuration, unless that \
+           candidate's log is ahead of its own",
+    source: "after dissertation §4.2.3",
+};
 const TRANSFER: Rule = Rule {
     text: "a leader hands over by bringing another server up to date and telling it to stand for \
            election at once",
@@ -128,7 +138,9 @@ impl CampaignFact {
             | Self::TransferAnnounced { to }
             | Self::TransferAborted { to } => Some(*to),
             Self::PreVoteReceived { from, .. } => Some(*from),
-            Self::Ignored { candidate, .. } => Some(*candidate),
+            Self::Ignored { candidate, .. } | Self::IgnoredOutsider { candidate } => {
+                Some(*candidate)
+            }
             Self::PutOff { leader } => *leader,
             Self::ForgotLeader { leader } => Some(*leader),
             Self::AsksForPreVotes { .. } | Self::PrioritySet { .. } => None,
@@ -164,7 +176,9 @@ impl Explain for CampaignFact {
                 };
                 format!("{verb} {from}'s vote: {}", votes.progress())
             }
-            Self::Ignored { candidate, .. } => format!("ignores the candidate {candidate}"),
+            Self::Ignored { candidate, .. } | Self::IgnoredOutsider { candidate } => {
+                format!("ignores the candidate {candidate}")
+            }
             Self::PutOff { .. } => "does not stand for election yet".into(),
             Self::TransferBegun { to, .. } => format!("starts to transfer leadership to {to}"),
             Self::TransferAnnounced { to } => format!("tells {to} to stand for election at once"),
@@ -188,6 +202,9 @@ impl Explain for CampaignFact {
             .into(),
             Self::PreVoteDenied { to, term, reason } => why_denied(*to, *term, *reason),
             Self::Ignored { leader, .. } | Self::PutOff { leader } => loyal(leader),
+            Self::IgnoredOutsider { candidate } => {
+                format!("{candidate} is not in its configuration, and the cluster has a leader")
+            }
             Self::TransferBegun { to, behind: true } => {
                 format!(
                     "it was asked to; {to} still lacks entries, so no new commands are accepted"
@@ -220,6 +237,7 @@ impl Explain for CampaignFact {
             | Self::PreVoteDenied { .. }
             | Self::PreVoteReceived { .. } => PRE_VOTE,
             Self::Ignored { .. } => LOYALTY,
+            Self::IgnoredOutsider { .. } => OUTSIDERS,
             Self::PutOff { .. } => rules::STICKY_VOTERS_UNDER_LEASE.rule(),
             Self::TransferBegun { .. } | Self::TransferAnnounced { .. } => TRANSFER,
             Self::TransferAborted { .. } => TRANSFER_TIMEOUT,
@@ -236,6 +254,7 @@ impl Explain for CampaignFact {
             | Self::PreVoteDenied { .. }
             | Self::PreVoteReceived { .. }
             | Self::Ignored { .. }
+            | Self::IgnoredOutsider { .. }
             | Self::PutOff { .. }
             | Self::TransferAnnounced { .. }
             | Self::ForgotLeader { .. }

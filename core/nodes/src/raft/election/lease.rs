@@ -9,9 +9,10 @@
 use super::fact::CampaignFact;
 use crate::ids::ServerId;
 use crate::raft::fact::RaftFact;
+use crate::raft::figure_2;
 use crate::raft::io::{Turn, tell};
 use crate::raft::log::Payload;
-use crate::raft::log::position::Term;
+use crate::raft::log::position::{LogPosition, Term};
 use crate::raft::message::Message;
 use crate::raft::reasons::StepDownReason;
 use crate::raft::role::{Role, Standing};
@@ -23,9 +24,13 @@ use crate::time::{Duration, Time};
 const WHOLE: u64 = 1_000_000;
 
 impl<P: Payload> Replica<P> {
-    /// It hears from a leader of its term. Nobody asks when, unless voters are loyal or pre-votes strict.
+    /// The server hears from a leader of its term. The time is kept only under the settings that ask for it.
     pub(in crate::raft) fn note_leader_heard(&mut self, now: Time) {
-        if self.settings.check_quorum || self.settings.pre_vote == PreVote::Strict {
+        let settings = &self.settings;
+        if settings.check_quorum
+            || settings.ignore_outsiders
+            || settings.pre_vote == PreVote::Strict
+        {
             self.election.leader_heard_at = Some(now);
         }
     }
@@ -48,7 +53,7 @@ impl<P: Payload> Replica<P> {
         self.notes.exception(is_loyal, || Check::Loyal { leader })
     }
 
-    /// Whether `message` is a request for a vote that this server ignores, term and all, because it is loyal.
+    /// Whether `message` is a request for a vote that this server ignores, term and all, to protect its leader.
     pub(in crate::raft) fn ignores_out_of_loyalty(
         &mut self,
         from: ServerId,
@@ -57,15 +62,49 @@ impl<P: Payload> Replica<P> {
     ) -> bool {
         let Message::RequestVote {
             term,
+            last_index,
+            last_term,
             transfer: false,
             ..
         } = *message
         else {
             return false;
         };
-        let ignores = self.could_elect_rival(term) && self.stays_loyal(turn.now);
-        if ignores {
+        if !self.could_elect_rival(term) {
+            return false;
+        }
+        if self.stays_loyal(turn.now) {
             self.ignore_candidate(from, turn);
+            return true;
+        }
+        let last = LogPosition {
+            term: last_term,
+            index: last_index,
+        };
+        self.ignores_outsider(from, last, turn)
+    }
+
+    /// Whether this server hears a leader, and ignores a candidate that its configuration does not name. A removed server
+    /// gets no heartbeats, so it would otherwise depose one leader after the other (dissertation §4.2.3).
+    ///
+    /// A candidate whose log is ahead may have been added in entries that this server lacks. A stale leader must learn the
+    /// term of such a candidate, because the new members may need that leader's vote.
+    fn ignores_outsider(
+        &mut self,
+        candidate: ServerId,
+        last: LogPosition,
+        turn: &mut Turn<'_, P>,
+    ) -> bool {
+        let ignores = self.settings.ignore_outsiders
+            && self.hears_leader(turn.now)
+            && !self.configurations.latest.contains(candidate)
+            && figure_2::is_up_to_date(self.log.last_position(), last);
+        if self
+            .notes
+            .exception(ignores, || Check::Outsider { candidate })
+        {
+            let fact = CampaignFact::IgnoredOutsider { candidate };
+            tell(turn.out, RaftFact::Campaign(fact));
         }
         ignores
     }

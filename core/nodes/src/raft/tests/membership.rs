@@ -494,21 +494,30 @@ fn a_server_outside_its_latest_configuration_stands_while_that_is_not_committed(
 }
 
 /// Dissertation §4.2.3: a server that was removed and does not know it raises its term and stands.
-/// It disturbs, and can neither win nor harm.
+/// It can neither win nor harm, and disturbs only servers that do not ignore it.
 #[test]
-fn a_removed_server_that_does_not_know_it_disturbs_and_cannot_win() {
-    let mut bench = led(4, 0, Rules::default());
-    bench.reconfigure(s(1), &[1, 2, 3], &[], AsNeeded).unwrap();
-    settle_without(&mut bench, &[4]);
-    let (_, index) = bench.propose(s(1), 7).unwrap();
-    settle_without(&mut bench, &[4]);
-    assert_eq!(bench.at(s(1)).commit_index(), index);
-    assert_eq!(bench.goes_by(s(4)), "S1 S2 S3 S4");
-    bench.time_out(s(4));
-    bench.settle();
-    assert_eq!(bench.at(s(4)).role(), Role::Candidate);
-    assert_eq!(bench.at(s(1)).role(), Role::Follower, "disturbed");
-    bench.elect(s(1));
+fn a_removed_server_that_does_not_know_it_cannot_win_and_disturbs_unless_it_is_ignored() {
+    for (ignore_outsiders, role) in [(true, Role::Leader), (false, Role::Follower)] {
+        let mut bench = Bench::with(vec![Durable::default(); 4], Rules::default());
+        bench.settings.ignore_outsiders = ignore_outsiders;
+        for id in 1..=4 {
+            bench.restart(s(id));
+        }
+        bench.elect(s(1));
+        bench.reconfigure(s(1), &[1, 2, 3], &[], AsNeeded).unwrap();
+        settle_without(&mut bench, &[4]);
+        let (_, index) = bench.propose(s(1), 7).unwrap();
+        settle_without(&mut bench, &[4]);
+        assert_eq!(bench.at(s(1)).commit_index(), index);
+        assert_eq!(bench.goes_by(s(4)), "S1 S2 S3 S4");
+        bench.time_out(s(4));
+        bench.settle();
+        assert_eq!(bench.at(s(4)).role(), Role::Candidate);
+        assert_eq!(bench.at(s(1)).role(), role);
+        assert_eq!(bench.at(s(2)).term() == Term::new(1), ignore_outsiders);
+        // A member's candidacy counts either way.
+        bench.elect(s(2));
+    }
 }
 
 /// A server that leaves hears that it did, if the message gets through, and disturbs nobody.

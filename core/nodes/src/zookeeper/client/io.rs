@@ -51,7 +51,7 @@ pub enum Input {
     Walk(Arc<str>, Purpose),
     /// The application wants to go on at this server.
     MoveTo(ServerId),
-    /// The application knows of these servers from now on, and of no other; at least one.
+    /// The application knows of these servers from now on, and of no other; at least one. The client keeps their order.
     Servers(Vec<ServerId>),
     /// The application begins a recipe.
     Recipe(recipes::Call),

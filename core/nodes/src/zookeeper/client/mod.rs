@@ -22,7 +22,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::ids::{ClientId, ConnectionId, ServerId};
-use crate::random::Bits;
+use crate::random::{Bits, Random};
 use crate::time::{Duration, Time};
 use crate::zookeeper::frame::{Credentials, ToClient, ToServer};
 use crate::zookeeper::{ErrorCode, Request, WatchEvent, Xid, Zxid, negotiate};
@@ -64,6 +64,9 @@ pub struct Settings {
     pub servers: Vec<ServerId>,
     /// The server it tries first; a random one otherwise.
     pub first: Option<ServerId>,
+    /// The random numbers with which the client shuffles its servers once, as `StaticHostProvider` does. Without them, the
+    /// client tries the servers in the given order, and may have to get past a whole minority of neighbours.
+    pub shuffle: Option<Random>,
     /// The session timeout that it asks for.
     pub timeout: Duration,
     /// The servers' tick: it bounds what they grant.
@@ -170,8 +173,9 @@ impl Client {
         out: &mut Vec<Output>,
     ) -> Self {
         let Settings {
-            servers,
+            mut servers,
             first,
+            shuffle,
             timeout,
             tick,
             read_only,
@@ -179,6 +183,9 @@ impl Client {
             session,
         } = settings;
         let any = servers[random.below(servers.len() as u64) as usize];
+        if let Some(mut shuffle) = shuffle {
+            shuffle.shuffle(&mut servers);
+        }
         let mut client = Self {
             id,
             servers,
@@ -594,7 +601,7 @@ impl Client {
         self.retry.has_timed_out
     }
 
-    /// The servers that it may connect to.
+    /// The servers that the client may connect to, in the order in which it tries them.
     pub(crate) fn servers(&self) -> &[ServerId] {
         &self.servers
     }

@@ -1,8 +1,8 @@
 //! How long a client waits for a handshake, and how long it rests before it tries the next server.
 //!
 //! A client must get past all servers of a minority before its session expires. So, as in the Java client, each server
-//! gets its share of the session timeout (`ClientCnxn.connectTimeout`). That client's rests of a second go with a tick of
-//! two seconds, and are half a tick here.
+//! gets its share of the session timeout (`ClientCnxn.connectTimeout`), however long an outage has lasted. That client's
+//! rests of a second go with a tick of two seconds, and are half a tick here.
 
 use super::silence_limit;
 use crate::random::Bits;
@@ -13,9 +13,6 @@ const MIN_OPENING_TIMEOUT: Duration = Duration::from_millis(400);
 
 /// The Java client's longest rest before it tries the next server.
 const LONGEST_REST: Duration = Duration::from_secs(1);
-
-/// After so many doublings, a share is longer than any wait may be.
-const MAX_DOUBLINGS: u64 = 8;
 
 /// How long a client waits for a handshake.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -29,7 +26,7 @@ pub enum ConnectTimeout {
 }
 
 impl ConnectTimeout {
-    /// The wait in the first round, of a client that has this session timeout and knows so many servers.
+    /// The wait of a client that has this session timeout and knows so many servers.
     fn of(self, timeout: Duration, servers: usize, least: Duration) -> Duration {
         let share = match self {
             Self::Shared | Self::Opening => timeout.fraction(1, servers as u64),
@@ -63,8 +60,6 @@ pub(super) struct Retry {
     half_tick: Duration,
     /// How many connections have ended.
     failures: u64,
-    /// How many handshakes in a row have met only silence.
-    timeouts: u64,
     /// Whether any handshake has met only silence.
     pub(super) has_timed_out: bool,
     /// Whether the present server has said that it is resuming the session.
@@ -77,7 +72,6 @@ impl Retry {
             connect_timeout,
             half_tick: tick.fraction(1, 2).min(LONGEST_REST),
             failures: 0,
-            timeouts: 0,
             has_timed_out: false,
             is_answered: false,
         }
@@ -90,7 +84,7 @@ impl Retry {
 
     /// The client is connected.
     pub(super) const fn reset(&mut self) {
-        (self.failures, self.timeouts) = (0, 0);
+        self.failures = 0;
         self.has_timed_out = false;
     }
 
@@ -102,17 +96,12 @@ impl Retry {
             has_session,
         } = round;
         if self.is_answered {
-            return silence_limit(timeout);
-        }
-        let share = if has_session && self.is_quick() {
+            silence_limit(timeout)
+        } else if has_session && self.is_quick() {
             self.connect_timeout.of(timeout, servers, self.half_tick)
         } else {
             self.connect_timeout.for_opening(timeout, servers)
-        };
-        // If no server has answered in a whole round, the client's links may be slow. A round with a refusal shows that
-        // they are not, and longer waits would then cost the session when the majority returns.
-        let silent_rounds = (self.timeouts / servers as u64).min(MAX_DOUBLINGS);
-        (share * (1 << silent_rounds)).min(silence_limit(timeout))
+        }
     }
 
     /// The rest of a client that is in no hurry, because it has no session to lose or `quick-reconnect` is off.
@@ -129,11 +118,6 @@ impl Retry {
         }
         self.failures += 1;
         self.has_timed_out |= has_timed_out;
-        self.timeouts = if has_timed_out && !self.is_answered {
-            self.timeouts + 1
-        } else {
-            0
-        };
         let rest = random.between(Duration::ZERO, self.half_tick);
         if self.failures.is_multiple_of(round.servers as u64) {
             rest + self.half_tick

@@ -72,7 +72,8 @@ impl Server {
         if stands_alone && !(handshake.read_only && self.is_read_only(now)) {
             return self.refuse(id, self.reason_not_to_serve(), out);
         }
-        let is_behind = self.protocol.last_processed() < handshake.last_zxid;
+        let is_behind = self.protocol.last_processed() < handshake.last_zxid
+            && !self.catches_up_by_handshake(handshake.last_zxid);
         if is_behind && self.protocol.service().rules().refuse_client_ahead {
             return self.refuse(id, CloseReason::ClientIsAhead, out);
         }
@@ -123,6 +124,18 @@ impl Server {
     /// Why a server without a working leader turns a handshake away.
     fn reason_not_to_serve(&self) -> CloseReason {
         self.dismissal.unwrap_or(self.protocol.lack_of_leader())
+    }
+
+    /// Under Raft without no-ops: whether this server has stored all that a client has seen, and only lacks an entry of the
+    /// present term to commit it (Raft §5.4.2). The handshake is such an entry, and is answered only after the earlier ones
+    /// are applied. A refusal would leave the client waiting for another client's write.
+    fn catches_up_by_handshake(&self, seen: Zxid) -> bool {
+        self.raft().is_some_and(|replica| {
+            let last = replica.log().last_position();
+            !replica.settings().algorithm.no_op
+                && last.term < replica.term()
+                && Zxid::new(0, last.index.number() as u32) >= seen
+        })
     }
 
     /// Under Raft: whether the client that shakes hands has opened a later connection since, by which

@@ -84,6 +84,11 @@ fn of_voter(check: Check, holds: bool) -> Option<String> {
             let leader = leader.map_or_else(|| "a leader".to_owned(), |leader| leader.to_string());
             format!("Yes: {leader} may still lead. Support no new election yet.")
         }
+        Check::Outsider { candidate } => {
+            format!(
+                "Yes: {candidate} is no member, and I have a leader. Ignore the request and its term."
+            )
+        }
         Check::VotedForOther { vote: Some(vote) } if holds => format!("Yes: for {vote}. Refuse."),
         Check::VotedForOther { vote: Some(vote) } => format!("No: {vote} already has my vote."),
         Check::VotedForOther { vote: None } => "No.".to_owned(),

@@ -71,6 +71,12 @@ const LOYAL: Rule = step(
     "Dissertation §4.2.3",
     Decides,
 );
+const OUTSIDER: Rule = step(
+    "outsider",
+    "Is the candidate outside my configuration?",
+    "Dissertation §4.2.3",
+    Decides,
+);
 const ASK_FOR_PRE_VOTES: Rule = step("ask_for_pre_votes", "Ask for pre-votes.", PRE_VOTE, Decides);
 const STAND: Rule = step("stand", "Start an election.", ELECTION, Decides);
 const ASK_AGAIN: Rule = step("ask_again", "Repeat my request.", TERMS, Decides);
@@ -311,6 +317,7 @@ impl Worded for Check {
             Self::NotVoter => &NOT_VOTER,
             Self::Timeout { .. } => &TIMEOUT,
             Self::Loyal { .. } => &LOYAL,
+            Self::Outsider { .. } => &OUTSIDER,
             Self::AskForPreVotes { .. } => &ASK_FOR_PRE_VOTES,
             Self::Stand { .. } => &STAND,
             Self::AskAgain => &ASK_AGAIN,

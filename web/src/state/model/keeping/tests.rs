@@ -594,6 +594,18 @@ fn a_new_run_drops_the_behaviour_of_an_old_link_and_the_link_keeps_it() {
 }
 
 #[test]
+fn a_new_run_keeps_a_chosen_setting_that_an_old_link_only_implies() {
+    let mut tab = Tab::open(&Storage::default());
+    tab.follow_link("servers 3\nbehaviour 18\nat 1ms crash S1\nend 2ms\n");
+    assert!(tab.model.script().contains("set shuffle-servers off"));
+    tab.model.new_run();
+    assert!(!tab.model.script().contains("shuffle-servers"));
+    tab.model.load("set shuffle-servers off\n", &[]).unwrap();
+    tab.model.new_run();
+    assert!(tab.model.script().contains("set shuffle-servers off"));
+}
+
+#[test]
 fn a_run_that_a_full_storage_has_refused_overwrites_no_other_tabs_action() {
     let mut local = Storage::default();
     let mut first = Tab::open(&local);

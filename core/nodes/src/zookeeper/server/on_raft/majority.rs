@@ -15,9 +15,6 @@ use crate::server::{
 use crate::time::{Duration, Time};
 use crate::zookeeper::Command;
 
-/// Sessions are measured in ticks, so a server may go unheard for at least as many as Zab's `sync-limit` allows by default.
-const UNHEARD_TICKS: u64 = 3;
-
 /// What a leader knows of its majority.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(in crate::zookeeper::server) struct Majority {
@@ -85,11 +82,6 @@ impl LastHeartbeat {
     }
 }
 
-/// How long a server may go unheard. After so long, a follower would also have given up a leader that it does not hear.
-fn unheard_limit(tick: Duration, replica: &raft::Replica<Command>) -> Duration {
-    (tick * UNHEARD_TICKS).max(replica.settings().election_timeout.1)
-}
-
 impl Server {
     /// As leader: notices that its majority is gone, or back.
     pub(in crate::zookeeper::server) fn watch_majority(
@@ -101,7 +93,7 @@ impl Server {
             return;
         };
         let (replica, service) = (side.replica(), side.service());
-        let limit = unheard_limit(self.settings.tick, replica);
+        let limit = replica.settings().unheard_limit(self.settings.tick);
         if service.rules().serve_only_with_majority {
             let had_majority = leading.majority.doubt.is_none();
             leading.majority.update(replica, now, limit);
@@ -123,7 +115,7 @@ impl Server {
         }
         let (leader, limit) = (
             replica.leader()?,
-            unheard_limit(self.settings.tick, replica),
+            replica.settings().unheard_limit(self.settings.tick),
         );
         // A learner has no election timer, so nothing else makes it give up a silent leader.
         let is_silent = now.since(self.heartbeat.arrived_at) >= limit;
