@@ -71,6 +71,14 @@ fn only_a_script_whose_clients_are_at_risk_is_warned() {
             false,
         ),
         ("set session-timeout 300ms\nclient A open", true),
+        (
+            "set max-session-timeout 300ms\nclient A open timeout 2s",
+            true,
+        ),
+        (
+            "set min-session-timeout 1s\nset session-timeout 300ms\nclient A open",
+            false,
+        ),
         ("set loss 5%", false),
         ("set loss 5%\nclient A open", true),
         ("protocol etcd\nset loss 5%\nclient A open", false),

@@ -232,6 +232,12 @@ impl Settings {
         Ok(())
     }
 
+    /// The session timeout that servers grant to a client that asks for `timeout`.
+    pub(crate) fn granted_timeout(&self, timeout: Duration) -> Duration {
+        let (shortest, longest) = self.session_timeouts();
+        timeout.max(shortest).min(longest)
+    }
+
     /// The shortest and the longest session timeout that servers grant.
     pub fn session_timeouts(&self) -> (Duration, Duration) {
         let bound = |set: Duration, ticks| {

@@ -9,7 +9,6 @@ use crate::client::silence_limit;
 use crate::ids::EventId;
 use crate::sim::{LinkSettings, Settings, World};
 use crate::time::{Duration, Time};
-use crate::zookeeper::negotiate;
 use crate::{raft, zab};
 
 /// Why the promises that depend on time may not hold under some settings. `Display` writes a warning.
@@ -40,7 +39,7 @@ impl TimingGap {
             && is_reliable(&settings.link)
             && settings.disk_bandwidth.is_unlimited()
         {
-            timing.short_session(negotiate(timeout, settings.tick))
+            timing.short_session(settings.granted_timeout(timeout))
         } else {
             Some(Self::SlowHardware)
         }
@@ -48,7 +47,7 @@ impl TimingGap {
 
     /// The gap for a client with the default timeout, if the timers alone cause one.
     pub(crate) fn of_timers(settings: &Settings) -> Option<Self> {
-        let timeout = negotiate(settings.session_timeout, settings.tick);
+        let timeout = settings.granted_timeout(settings.session_timeout);
         Timing::with(settings, Duration::ZERO, Duration::ZERO).short_session(timeout)?;
         Self::of(settings, timeout)
     }
