@@ -55,7 +55,8 @@ pub(super) fn header(protocol: Protocol, mut header: Header, left: &mut Vec<Stri
     let is_known = |setting: &Setting| setting.applies_to(protocol);
     header.settings.retain(|setting| {
         let stays = is_known(setting);
-        if !stays {
+        // A reader has not chosen the settings that only keep an earlier release's run as it was.
+        if !stays && !setting.keeps_earlier_behaviour() {
             left.push(setting.line());
         }
         stays
