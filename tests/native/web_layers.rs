@@ -31,10 +31,11 @@ const BROWSER: [&str; 6] = [
 
 /// The only such imports in `state`, none of them in the controller. A snapshot has Yew's `AttrValue`,
 /// which needs no browser. `browser/fake.rs` stands in for the date and the storage.
-const ALLOWED: [(&str, &str); 4] = [
+const ALLOWED: [(&str, &str); 5] = [
     ("snapshot.rs", "use yew::AttrValue;"),
     ("library/mod.rs", "use crate::browser::{Date, Math};"),
     ("library/mod.rs", "use crate::browser::storage::Store;"),
+    ("library/refused.rs", "use crate::browser::storage::Store;"),
     (
         "library/limits.rs",
         "use crate::browser::storage::{Refusal, Store};",

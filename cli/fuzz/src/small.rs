@@ -144,7 +144,7 @@ mod tests {
 
     /// Seeds that show each of etcd's rules, and some of Raft's under etcd.
     const ETCD_SEEDS: [(&str, u64); 18] = [
-        ("reads_ask_majority", 7),
+        ("reads_ask_majority", 21),
         ("apply_reads_everywhere", 1),
         ("never_retry_writes", 0),
         ("new_leader_extends_leases", 0),

@@ -30,11 +30,13 @@ const RUNS: [(&str, &[u64]); 4] = [
     ),
 ];
 
-/// The steps of a run whose script has these `slide` lines.
+/// The steps of a run whose script has these `slide` lines. Like every stored lecture, it names a release's behaviour.
 fn steps_with(run: &str, lines: impl Iterator<Item = String>) -> Vec<(Time, String)> {
     let (commands, end) = run.rsplit_once("; ").unwrap();
     let lines = lines.collect::<Vec<_>>().join("; ");
-    steps_of(&mut presented(&format!("{commands}; {lines}; {end}")))
+    steps_of(&mut presented(&format!(
+        "behaviour 18; {commands}; {lines}; {end}"
+    )))
 }
 
 #[test]
