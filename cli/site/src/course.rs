@@ -38,6 +38,9 @@ const EXAMINATION_FILES: &str = r#"<link rel="stylesheet" href="examination.css"
     <script defer src="examination.storage.js"></script>
     <script defer src="examination.js"></script>"#;
 
+/// The attribute has `static/element/clicks.js` guard the whole page, so that no double click ends an attempt.
+const EXAMINATION_BODY: &str = r#"<body class="text" data-quorum-page>"#;
+
 /// One chapter.
 pub(crate) struct Chapter {
     /// The name of its file, without the number and the ending.
@@ -356,7 +359,7 @@ impl Chapter {
             let files = format!(
                 "<script defer src=\"route.js\"></script>\n    {EXAMINATION_FILES}{workshop}"
             );
-            return whole(title, &files, "<body class=\"text\">", &main);
+            return whole(title, &files, EXAMINATION_BODY, &main);
         }
         let main = format!(
             r#"<main>
@@ -395,12 +398,7 @@ impl Chapter {
       {templates}
     </main>"#
         );
-        Ok(whole(
-            title,
-            EXAMINATION_FILES,
-            "<body class=\"text\" data-quorum-page>",
-            &main,
-        ))
+        Ok(whole(title, EXAMINATION_FILES, EXAMINATION_BODY, &main))
     }
 }
 
