@@ -67,7 +67,7 @@ fn each_tab_of_the_first_screen_has_a_cluster_to_write_to_split_and_crash() {
             &format!("#{figure} >>> [data-act=request]"),
             "leader committed 2",
         );
-        act("partition", "leader term 2");
+        act("split", "leader term 2");
         act("heal", "caught up");
         act("crash", "not all up");
         act("restart", "all up");

@@ -127,7 +127,7 @@ fn damaged_progress_is_copied_and_its_readable_part_still_counts() {
     );
     browser.open("elections.html");
     browser.wait_until("$('quorum-question')?.figure.dataset.ready !== undefined");
-    browser.eval("$('quorum-question').judge(0)");
+    browser.eval("$('quorum-question').choose(0)");
     assert!(browser.text("main").contains("progress was damaged"));
     assert_eq!(
         browser.eval(&format!(
