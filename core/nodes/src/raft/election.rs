@@ -35,6 +35,8 @@ pub(super) struct Election {
     pub(super) stood_at: Time,
     /// When the server last heard from a leader. Only loyal voters, strict pre-votes and `ignore_outsiders` need this.
     pub(super) leader_heard_at: Option<Time>,
+    /// When the server last heard of a transfer of leadership. Only `ignore_outsiders` needs this.
+    pub(super) transfer_heard_at: Option<Time>,
     /// An operator sets this.
     pub(super) priority: u8,
 }

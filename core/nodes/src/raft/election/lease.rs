@@ -60,6 +60,13 @@ impl<P: Payload> Replica<P> {
         message: &Message<P>,
         turn: &mut Turn<'_, P>,
     ) -> bool {
+        let is_transfer = matches!(
+            message,
+            Message::TimeoutNow { .. } | Message::RequestVote { transfer: true, .. }
+        );
+        if is_transfer && self.settings.ignore_outsiders {
+            self.election.transfer_heard_at = Some(turn.now);
+        }
         let Message::RequestVote {
             term,
             last_index,
@@ -95,8 +102,12 @@ impl<P: Payload> Replica<P> {
         last: LogPosition,
         turn: &mut Turn<'_, P>,
     ) -> bool {
+        // During a transfer, neither the old leader nor its successor hears a leader, although the cluster is sound.
+        let (least, _) = self.settings.election_timeout;
+        let in_transfer =
+            (self.election.transfer_heard_at).is_some_and(|at| turn.now.since(at) < least);
         let ignores = self.settings.ignore_outsiders
-            && self.hears_leader(turn.now)
+            && (self.hears_leader(turn.now) || in_transfer)
             && !self.configurations.latest.contains(candidate)
             && figure_2::is_up_to_date(self.log.last_position(), last);
         if self
