@@ -134,10 +134,15 @@ fn a_client_that_is_ahead_of_every_server_is_told_both_zxids_and_a_way_out() {
 
 #[test]
 fn a_new_leader_restarts_the_timers_in_the_tool_and_in_the_page() {
-    for protocol in ["raft", "zab"] {
+    let outage = "crash S1; crash S2; crash S3; wait 3s; restart all";
+    for (protocol, fault) in [
+        ("raft", "crash leader"),
+        ("zab", "crash leader"),
+        ("raft", outage),
+    ] {
         let (_, lines, rows) = told(&format!(
             "protocol {protocol}; servers 3; until leader; client A create /a; until client A idle; wait 100ms; \
-             crash leader; until leader"
+             {fault}; until leader"
         ));
         for text in [lines, rows] {
             let renewals = text.matches("The timeout of A's session starts anew");

@@ -383,7 +383,16 @@ impl Outcomes {
 /// The clients whose sessions a new leader has just begun to time.
 fn renewed_by(world: &World, leader: ServerId) -> Option<Circumstance> {
     let timed = sessions_of(world, leader).into_iter();
-    let clients = distinct(timed.filter_map(|session| session.left.and(session.client)));
+    let mut clients = distinct(timed.filter_map(|session| session.left.and(session.client)));
+    // After a restart of all servers, a leader of Raft learns of the sessions only when it has committed.
+    let furthest = world.foremost().and_then(Node::server);
+    if let Some(furthest) =
+        furthest.filter(|_| world.outline(leader).is_some_and(|own| own.applied == 0))
+    {
+        let owners = world.clients_by_session();
+        let sessions = furthest.service().sessions();
+        clients = distinct(sessions.filter_map(|session| owners.get(&session.id()).copied()));
+    }
     (!clients.is_empty()).then_some(Circumstance::Renewed(clients))
 }
 
