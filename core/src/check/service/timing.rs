@@ -17,7 +17,7 @@ pub(crate) enum TimingGap {
     #[error(
         "a session of {timeout} can expire while its client is still connected and holds a lock, because a server without a \
          majority may serve on for {serves_on}. To keep the promise `timely_disconnects`, use a `session-timeout` of {}ms or \
-         more",
+         more, and a `max-session-timeout` that allows it",
         (.serves_on.as_micros() * 3).div_ceil(2_000)
     )]
     ShortSession {
