@@ -136,6 +136,8 @@ export class Runs {
 
   #followHistory() {
     const entry = history.state;
+    // A run that was opened a moment ago is not stored yet, and Forward would not find it.
+    this.#handle?.storeRun();
     // The run of the entry goes before its link, even while its module is still loading.
     this.#hasResumed = stamped() !== undefined;
     this.#apply(stampedSize(), () => {
