@@ -30,6 +30,9 @@ const RUNS: [(&str, &[u64]); 4] = [
     ),
 ];
 
+/// In the third run, A's waits no longer double, so A learns of its expiry only now. That moment gets a step of its own.
+const LATER_RECONNECTION: Time = Time::from_micros(2_391_442);
+
 /// The steps of a run whose script has these `slide` lines. Like every stored lecture, it names a release's behaviour.
 fn steps_with(run: &str, lines: impl Iterator<Item = String>) -> Vec<(Time, String)> {
     let (commands, end) = run.rsplit_once("; ").unwrap();
@@ -48,10 +51,8 @@ fn a_lecture_that_words_or_skips_each_step_of_0_1_8_has_exactly_its_own_steps() 
         };
         let worded = ends.iter().skip(parity).step_by(2);
         let expected = worded.map(|end| (Time::from_micros(*end), format!("Mine at {end}")));
-        assert_eq!(
-            steps_with(run, ends.iter().enumerate().map(line)),
-            expected.collect::<Vec<_>>(),
-            "{run}"
-        );
+        let mut steps = steps_with(run, ends.iter().enumerate().map(line));
+        steps.retain(|(time, _)| *time != LATER_RECONNECTION);
+        assert_eq!(steps, expected.collect::<Vec<_>>(), "{run}");
     }
 }
