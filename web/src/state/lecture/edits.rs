@@ -4,9 +4,13 @@ use std::rc::Rc;
 
 use quorumscope_core::history::{Cue, Player, Storyboard};
 use quorumscope_core::script::{Deck, Slide, SlideEdit};
+use quorumscope_core::time::Duration;
 
 use super::Lecture;
 use crate::state::model::Model;
+
+/// A lecture follows its last action beyond the run's end, and a correction may have moved a reworded step there.
+const MAX_AFTERMATH: Duration = Duration::from_secs(10);
 
 /// A change to the lecture, or to the step that is shown.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -35,8 +39,9 @@ pub(super) fn slides(steps: &[Cue]) -> impl Iterator<Item = Slide> {
 /// Adds a step for each reworded slide that the run lacks, so that a lecturer's words are never dropped.
 pub(super) fn add_missing(player: &Player, steps: &mut Vec<Cue>) {
     let mut missing = Vec::from_iter(player.deck().edits());
+    let limit = player.end() + MAX_AFTERMATH;
     missing.retain(|(slide, edit)| {
-        edit.words.is_some() && slide.time <= player.end() && slides(steps).all(|own| own != *slide)
+        edit.words.is_some() && slide.time <= limit && slides(steps).all(|own| own != *slide)
     });
     let Some((last, _)) = missing.last() else {
         return;
