@@ -64,7 +64,7 @@ impl<P: Payload> Replica<P> {
             message,
             Message::TimeoutNow { .. } | Message::RequestVote { transfer: true, .. }
         );
-        if is_transfer && self.settings.ignore_outsiders {
+        if is_transfer && self.settings.ignore_outsiders && message.term() >= self.hard.term {
             self.election.transfer_heard_at = Some(turn.now);
         }
         let Message::RequestVote {
