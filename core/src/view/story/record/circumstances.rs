@@ -385,13 +385,11 @@ fn renewed_by(world: &World, leader: ServerId) -> Option<Circumstance> {
     let timed = sessions_of(world, leader).into_iter();
     let mut clients = distinct(timed.filter_map(|session| session.left.and(session.client)));
     // After a restart of all servers, a leader of Raft learns of the sessions only when it has committed.
-    let furthest = world.foremost().and_then(Node::server);
-    if let Some(furthest) =
-        furthest.filter(|_| world.outline(leader).is_some_and(|own| own.applied == 0))
-    {
-        let owners = world.clients_by_session();
-        let sessions = furthest.service().sessions();
-        clients = distinct(sessions.filter_map(|session| owners.get(&session.id()).copied()));
+    let runs_raft = world.settings().protocol.runs_raft();
+    if clients.is_empty() && runs_raft && !world.past.disturbances.has_wiped_disk {
+        let sessions = world.clients_by_session().into_iter();
+        let alive = sessions.filter(|(session, _)| !world.has_expired(*session));
+        clients = distinct(alive.map(|(_, client)| client));
     }
     (!clients.is_empty()).then_some(Circumstance::Renewed(clients))
 }
