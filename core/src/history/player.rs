@@ -335,7 +335,7 @@ impl Player {
                     }
                 }
                 let awaited = super::program::awaited(condition, self.world());
-                self.branch_mut().program.awaited.extend(awaited);
+                self.branch_mut().program.awaited.push(awaited);
                 Ok(())
             }
             _ => Ok(()),

@@ -3,13 +3,14 @@
 use super::cursor::Frontier;
 use crate::check::{Monitor, Violation};
 use crate::digest::Digest;
-use crate::ids::MessageId;
 use crate::script::limits::UNTIL_LIMIT;
 use crate::script::{
     Choice, Command, Condition, Located, Patience, Script, Step, execute, holds, named_messages,
 };
+use crate::script::{Fact, ServerState};
 use crate::sim::World;
 use crate::time::{Duration, Time};
+use crate::view::change::Wait;
 use crate::view::what_is_so;
 
 /// A line of a script that did not come out as it says.
@@ -142,8 +143,8 @@ pub(super) struct Program {
     pub(super) prediction: Option<Prediction>,
     /// The answers that were right when the script ended, if it ended at the instant of the prediction.
     right_at_end: Option<Vec<bool>>,
-    /// The messages that `until message …` has waited for, each with the end of that wait. A step there is about them.
-    pub(super) awaited: Vec<(Time, MessageId)>,
+    /// Each `until` that has ended. The author's next step is about it.
+    pub(super) awaited: Vec<Wait>,
 }
 
 impl Program {
@@ -326,7 +327,7 @@ impl Program {
                 Step::Until { condition, within } => {
                     let deadline = self.since + within.unwrap_or(UNTIL_LIMIT);
                     if self.patience.holds(condition, place.seen()) {
-                        self.awaited.extend(awaited(condition, world));
+                        self.awaited.push(awaited(condition, world));
                     } else {
                         if now < deadline {
                             let ripens = self.patience.ripens(condition, now);
@@ -420,13 +421,26 @@ impl Note {
     }
 }
 
-/// Says what came of a step that is no part of the lesson.
-/// The entries of [`Program::awaited`] for a condition that has just come true.
-pub(super) fn awaited(condition: &Condition, world: &World) -> Vec<(Time, MessageId)> {
-    let messages = named_messages(condition, world).into_iter();
-    messages.map(|message| (world.now(), message)).collect()
+/// The entry of [`Program::awaited`] for a condition that has just come true.
+pub(super) fn awaited(condition: &Condition, world: &World) -> Wait {
+    Wait {
+        event: world.event(),
+        time: world.now(),
+        messages: named_messages(condition, world),
+        is_for_leader: asks_for_leader(condition),
+    }
 }
 
+fn asks_for_leader(condition: &Condition) -> bool {
+    match condition {
+        Condition::Is(Fact::Leader) => true,
+        Condition::Is(Fact::Server { state, .. }) => *state == ServerState::Leader,
+        Condition::All(parts) => parts.iter().any(asks_for_leader),
+        _ => false,
+    }
+}
+
+/// Says what came of a step that is no part of the lesson.
 fn say(time: Time, text: &str) -> Want {
     Want::Say(Note {
         is_part: false,

@@ -30,7 +30,7 @@ use crate::panels::{disaster, phases, request};
 use crate::pictures::diagram;
 use crate::pictures::log::LogGrid;
 use crate::pictures::registry::Room;
-use crate::pictures::ring::Stage;
+use crate::pictures::ring::{LIST_LINES, Stage};
 use crate::state::action::{Action, Favourite, GuideKind};
 use crate::state::model::Model;
 
@@ -43,7 +43,8 @@ pub(crate) fn figure(screen: &Screen, model: &Model, parts: Parts, offers_reques
     let stage = html! {
         if parts.ring {
             <section class="room-stage" role="group" aria-label="Cluster">
-                <Stage view={screen.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing} menus=true on={screen.on_intent[0].clone()} />
+                <Stage view={screen.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing} menus=true
+                    list_lines={if performance.is_some() { LIST_LINES } else { 0 }} on={screen.on_intent[0].clone()} />
             </section>
         }
     };

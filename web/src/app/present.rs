@@ -3,10 +3,9 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use quorumscope_core::ids::Endpoint;
 use quorumscope_core::spec::Ability;
 use quorumscope_core::view::View;
-use quorumscope_core::view::change::{self, Change, Subject, Tally};
+use quorumscope_core::view::change::{self, Arrow, Cargo, Change, Tally, TallyKind};
 use yew::prelude::*;
 
 use super::layout::{dialog, refused_here, refused_in_form, thumb_acts};
@@ -97,7 +96,7 @@ pub(super) fn page(screen: &Screen, model: &Model, lecture: &Lecture) -> Html {
             <section class="room-stage" aria-label="Cluster">
                 <ContextProvider<Fixed<Ticker>> context={screen.ticker.clone()}>
                     <Stage view={ring_view(screen)} selected={desk.selected.clone()} lit={desk.light.clone()}
-                        playing={model.playback.playing} on={screen.on_intent[0].clone()} />
+                        playing={model.playback.playing} list_lines=4 on={screen.on_intent[0].clone()} />
                 </ContextProvider<Fixed<Ticker>>>
             </section>
             { picture(screen, model, lecture) }
@@ -128,12 +127,11 @@ fn ring_view(screen: &Screen) -> Rc<View> {
     let mut view = screen.view.clone();
     if let Some(change) = change::of(&view).filter(|_| screen.desk.in_clients_view) {
         let mut change = Change::clone(change);
-        change.arrows.retain(|arrow| {
-            matches!(
-                (arrow.from, arrow.to),
-                (Endpoint::Server(_), Endpoint::Server(_))
-            ) && !arrow.is_replication()
-        });
+        let is_of_servers = |arrow: &Arrow| {
+            let ends = arrow.from.server().zip(arrow.to.server());
+            ends.is_some() && arrow.cargo != Cargo::Replication
+        };
+        (change.sends).retain(|send| send.arrows.iter().all(is_of_servers));
         Arc::new(change).mark(Rc::make_mut(&mut view));
     }
     view
@@ -146,7 +144,7 @@ fn shown_tally(screen: &Screen) -> Option<&Tally> {
     let is_of_scenario = scenario.is_some_and(|own| own.pane == Some(Pane::Messages));
     match screen.desk.shown_pane? {
         Pane::Log => Some(tally),
-        Pane::Messages if is_of_scenario && tally.subject == Subject::Votes => Some(tally),
+        Pane::Messages if is_of_scenario && tally.kind == TallyKind::Votes => Some(tally),
         _ => None,
     }
 }

@@ -1,6 +1,6 @@
 //! The votes or members that a step has changed, in the room of the logs.
 
-use quorumscope_core::view::change::{Chip, ChipState, Subject, Tally, TallyRow};
+use quorumscope_core::view::change::{Chip, ChipState, Tally, TallyKind, TallyRow};
 use yew::prelude::*;
 
 use super::ring::term_class;
@@ -9,9 +9,9 @@ use crate::svg::pen::css;
 pub(crate) fn tally(tally: &Tally) -> Html {
     let longest = tally.rows.iter().map(|row| row.chips.len()).max();
     let columns = longest.max(tally.majority).unwrap_or(0).max(3);
-    let subject = match tally.subject {
-        Subject::Votes => "votes",
-        Subject::Members => "members",
+    let subject = match tally.kind {
+        TallyKind::Votes => "votes",
+        TallyKind::Members => "members",
     };
     let style = format!("--columns:{columns};--rows:{}", tally.rows.len());
     html! {

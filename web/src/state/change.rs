@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use quorumscope_core::history::{Cue, Player, Position};
 use quorumscope_core::time::{Duration, Time};
-use quorumscope_core::view::change::Change;
+use quorumscope_core::view::change::{Change, Subject};
 use quorumscope_core::view::{PathView, Scope, View};
 
 use super::log_window::end_of;
@@ -17,7 +17,7 @@ const MAX_MEASURED: usize = 24;
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) enum Stretch {
     /// A step that rests, from its start to its end.
-    Step(Position, Position),
+    Step(Position, Position, Subject),
     /// The first step of a lecture, which ends here.
     Opening(Position),
     /// The instants of the path of a row of the story.
@@ -33,10 +33,10 @@ impl Stretch {
 
     fn change(&self, player: &Player) -> Option<Change> {
         match *self {
-            Self::Step(from, to) => Some(player.change(from, to)),
+            Self::Step(from, to, subject) => Some(player.change(from, to, subject)),
             Self::Opening(to) => {
                 let from = position_at(player, Time::ZERO).min(to);
-                Some(player.change(from, to).of_opening())
+                Some(player.change(from, to, Subject::Scene))
             }
             // The ring shows the row's messages already, as the numbered arrows of its path.
             Self::Row(ref times) => {
@@ -51,7 +51,8 @@ impl Stretch {
 fn change_during(player: &Player, first: Time, last: Time) -> Change {
     let earlier = first.since(Time::ZERO);
     let before = Time::ZERO + earlier.saturating_sub(Duration::from_micros(1));
-    player.change(position_at(player, before), position_at(player, last))
+    let [from, to] = [before, last].map(|time| position_at(player, time));
+    player.change(from, to, Subject::Situation)
 }
 
 fn position_at(player: &Player, time: Time) -> Position {

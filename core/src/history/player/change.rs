@@ -3,7 +3,7 @@
 use super::replay::Replay;
 use super::{Player, Position};
 use crate::view::Scope;
-use crate::view::change::Change;
+use crate::view::change::{Change, Subject};
 
 /// How many events before a stretch the replay begins, so that it sees the start of an election that ends in it.
 const BEHIND: u64 = 512;
@@ -11,8 +11,8 @@ const BEHIND: u64 = 512;
 const MAX_EVENTS: u64 = 4_096;
 
 impl Player {
-    /// What has changed from one place of the current branch to a later one.
-    pub fn change(&self, from: Position, to: Position) -> Change {
+    /// What has changed from one place of the current branch to a later one, with the evidence for a step's subject.
+    pub fn change(&self, from: Position, to: Position, subject: Subject) -> Change {
         let [start, end] = [from, to].map(|position| {
             let mut player = self.clone();
             player.go_to(position);
@@ -22,18 +22,16 @@ impl Player {
         let length = last.number().saturating_sub(start.world().event().number());
         let mut replay = Replay::before_event(self, last, length.min(MAX_EVENTS) + BEHIND);
         replay.reach(self, last);
-        let mut violations = end.view(&Scope::of_log(1, 0)).violations;
+        let view = end.view(&Scope::of_log(1, 0));
+        let mut violations = view.violations.clone();
         violations.retain(|violation| violation.event > start.world().event());
-        let awaited = self.branch().program.awaited.iter();
-        let named: Vec<_> = awaited
-            .filter_map(|(time, message)| (*time == to.time()).then_some(*message))
-            .collect();
-        Change::between(
-            start.world(),
-            end.world(),
-            &replay.trace,
-            &violations,
-            &named,
-        )
+        let mut waits = self.branch().program.awaited.iter();
+        let wait = waits.rfind(|wait| wait.event <= last && wait.event > start.world().event());
+        let headline = || {
+            let headline = (end.as_run()).headline(&view, start.world().event(), from.time());
+            Some(headline?.subject)
+        };
+        let worlds = [start.world(), end.world()];
+        Change::between(worlds, &replay.trace, &violations, wait, subject, &headline)
     }
 }

@@ -320,9 +320,23 @@ impl Trace {
             .map(|message| &self.messages[*message])
     }
 
-    /// Whether it holds every event after this one.
-    pub(crate) fn begins_by(&self, event: EventId) -> bool {
-        self.before <= event
+    /// A moment, and the earlier ones of its process whose work it goes on with, such as the one that began a disk write.
+    fn local_past(&self, moment: Option<usize>) -> impl Iterator<Item = usize> {
+        std::iter::successors(moment, |moment| {
+            let moment = &self.moments[*moment];
+            moment.parent.filter(|_| moment.trigger == Trigger::Local)
+        })
+    }
+
+    /// The message whose arrival has led to a moment.
+    pub(crate) fn cause(&self, moment: usize) -> Option<&Message> {
+        self.arrival(self.local_past(Some(moment)).last()?)
+    }
+
+    /// The facts that have led its sender to a message.
+    pub(crate) fn reasons(&self, message: &Message) -> impl Iterator<Item = &Fact> {
+        let moments = self.local_past(message.sender);
+        moments.flat_map(|moment| self.moments[moment].facts.iter().map(|(own, _)| &own.fact))
     }
 
     /// The moment that an event belongs to, if it lies within the trace.

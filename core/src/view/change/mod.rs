@@ -1,12 +1,13 @@
-//! What a stretch of a run has changed on the servers, and the messages that decided it. The ring and the logs draw it
-//! while a step rests.
+//! What a step shows while it rests: the evidence of its sentence, and what its stretch of the run has changed.
 //!
-//! `logs` compares the logs at both ends of the stretch, `arrows` picks the messages from the record of causes, and
-//! `recovery` adds Zab's. `turns` says what has happened to each server, and `tally` lists the votes or members that have changed.
+//! `evidence` finds the step's sends in the record of causes, `sends` puts them into words, and `recovery` adds Zab's.
+//! `logs` compares the logs at both ends of the stretch, `turns` says what has happened to each server, and `tally` lists
+//! the votes or members that have changed.
 
-mod arrows;
+mod evidence;
 mod logs;
 mod recovery;
+mod sends;
 mod tally;
 #[cfg(test)]
 mod tests;
@@ -15,15 +16,17 @@ mod turns;
 use std::ops::Range;
 use std::sync::Arc;
 
-pub use self::arrows::{Arrow, Cargo, Way};
+pub use self::evidence::Subject;
+pub(crate) use self::evidence::Wait;
 pub use self::logs::{Deleted, LogChange};
-pub use self::tally::{Chip, ChipState, Subject, Tally, TallyRow};
+pub use self::sends::{Arrow, Cargo, Fate, Send};
+pub use self::tally::{Chip, ChipState, Tally, TallyKind, TallyRow};
 pub use self::turns::Turn;
 use super::causes::{Moment, Trace};
 use super::marks::Logs;
 use super::{Scope, ServerView, View, ViolationView};
 use crate::gist::FactKind;
-use crate::ids::{MessageId, ServerId};
+use crate::ids::ServerId;
 use crate::raft::{AppendRefusal, RaftFact, VoteRefusal};
 use crate::sim::{Fact, World};
 
@@ -35,7 +38,10 @@ const PLACES: u64 = 64;
 pub struct Change {
     /// Whether the picture rests at the end of the stretch. It then leaves out what only passes, such as heartbeats.
     pub is_step: bool,
-    pub arrows: Vec<Arrow>,
+    /// Up to three, in their order.
+    pub sends: Vec<Send>,
+    /// Whether the election timers are part of the evidence: nobody leads and no vote is cast, or a heartbeat is shown.
+    pub is_about_timers: bool,
     /// Only the logs that have changed.
     pub logs: Vec<LogChange>,
     pub turns: Vec<(ServerId, Turn)>,
@@ -52,8 +58,6 @@ pub struct Change {
 struct Stretch<'a> {
     trace: &'a Trace,
     moments: Range<usize>,
-    /// Whether the trace reaches back to the start of the stretch.
-    is_whole: bool,
 }
 
 impl<'a> Stretch<'a> {
@@ -70,7 +74,7 @@ impl<'a> Stretch<'a> {
                 !matches!(refusal, AppendRefusal::StaleTerm { .. })
             }
             _ => matches!(
-                arrows::refusal(fact),
+                sends::refusal(fact),
                 Some(VoteRefusal::LogNotUpToDate { .. })
             ),
         };
@@ -84,14 +88,15 @@ fn facts_of(moment: &Moment) -> impl DoubleEndedIterator<Item = &Fact> {
 }
 
 impl Change {
-    /// Compares two worlds of one run. `trace` ends at `end`, and `violations` lie between the two. `named` are
-    /// the messages that the script has waited for at the end.
+    /// Compares two worlds of one run. `trace` ends at `end`, and `violations` lie between the two. `wait` is the
+    /// script's last `until` between them. `headline` gives the subject of the story's row.
     pub(crate) fn between(
-        start: &World,
-        end: &World,
+        [start, end]: [&World; 2],
         trace: &Trace,
         violations: &[ViolationView],
-        named: &[MessageId],
+        wait: Option<&Wait>,
+        subject: Subject,
+        headline: &dyn Fn() -> Option<Subject>,
     ) -> Self {
         let first = trace
             .moments
@@ -99,17 +104,39 @@ impl Change {
         let stretch = Stretch {
             trace,
             moments: first..trace.len(),
-            is_whole: trace.begins_by(start.event()),
         };
         let [before, after] = [start, end].map(ends_of_logs);
         let logs = logs::compare(&before, &after);
         let concerns_logs = logs.iter().any(|log| log.is_substantial) || stretch.compares_logs();
         let (before, after) = (&before.view, &after.view);
-        let tally = Tally::of(&stretch, before, after)
-            .filter(|tally| !concerns_logs || !tally.replaces_logs());
-        let subject = tally.as_ref().map(|tally| tally.subject);
-        // Logs that differ decide who can win, and what the winner will have to repair.
-        let tally = tally.filter(|tally| tally.subject != Subject::Votes || end_alike(before));
+        let mut sends = evidence::sends(&stretch, subject, wait, headline, after);
+        // A message that is flying towards a cut must not look as if it got through.
+        for arrow in sends.iter_mut().flat_map(|send| &mut send.arrows) {
+            let is_open = matches!(arrow.fate, Fate::Unsent | Fate::OnItsWay);
+            if is_open && end.network().is_cut(arrow.from, arrow.to) {
+                arrow.fate = Fate::Blocked;
+            }
+        }
+        let arrows = || sends.iter().flat_map(|send| &send.arrows);
+        let is_about_timers = arrows().all(|arrow| arrow.fate != Fate::Arrived)
+            && after.leader().is_none()
+            || arrows().any(|arrow| arrow.cargo == Cargo::Heartbeat);
+        let rest = Self {
+            is_step: true,
+            is_about_timers,
+            ..Self::default()
+        };
+        // A lecture's first step begins with the run, but the election that sets its scene is no news.
+        if subject == Subject::Scene && after.leader().is_some() {
+            return Self { sends, ..rest };
+        }
+        let tally = Tally::of(&stretch, before, after).filter(|tally| {
+            // Logs that differ decide who can win, and what the winner will have to repair.
+            !tally.replaces_logs()
+                || !concerns_logs
+                    && end_alike(before)
+                    && arrows().all(|arrow| arrow.cargo != Cargo::Replication)
+        });
         let turn = |server: &ServerView| {
             let turn = Turn::of(
                 &stretch,
@@ -119,29 +146,20 @@ impl Change {
             )?;
             Some((server.id, turn))
         };
-        let arrows = arrows::pick(&stretch, subject, after, named);
-        let mut turns: Vec<_> = after.servers.iter().filter_map(turn).collect();
-        // Once voters have answered, their arrows show who stands.
-        if arrows
-            .iter()
-            .any(|arrow| matches!(arrow.cargo, Cargo::Vote(false) | Cargo::Ballot(_)))
-        {
-            turns.retain(|(_, turn)| *turn != Turn::Campaigned);
-        }
         // The arrows across a healed link show that it works.
-        let healed = if arrows.is_empty() {
+        let healed = if sends.is_empty() {
             healed(before, after)
         } else {
             Vec::new()
         };
         Self {
-            is_step: true,
-            arrows,
+            sends,
             logs,
-            turns,
+            turns: after.servers.iter().filter_map(turn).collect(),
             healed,
             epochs: new_epochs(before, after),
             tally,
+            ..rest
         }
     }
 
@@ -155,22 +173,9 @@ impl Change {
         })
     }
 
-    /// The change of a first step, which sets the scene. Only an election, or a message that the script has waited
-    /// for, is worth showing of it.
-    #[must_use]
-    pub fn of_opening(self) -> Self {
-        if self.tally.as_ref().is_some_and(Tally::replaces_logs) {
-            return self;
-        }
-        let mut arrows = self.arrows;
-        let is_voting = self.epochs.is_empty();
-        arrows
-            .retain(|arrow| arrow.is_named || is_voting && matches!(arrow.cargo, Cargo::Ballot(_)));
-        Self {
-            is_step: true,
-            arrows,
-            ..Self::default()
-        }
+    pub fn turn(&self, server: ServerId) -> Option<Turn> {
+        let found = self.turns.iter().find(|(own, _)| *own == server);
+        found.map(|(_, turn)| *turn)
     }
 
     pub fn log(&self, server: ServerId) -> Option<&LogChange> {

@@ -1,19 +1,85 @@
-//! The arrows of Zab's elections and synchronisations.
+//! The sends of Zab's elections and synchronisations.
 
-use super::{Arrow, Cargo, Stretch};
+use super::{Arrow, Cargo, Send, Stretch, facts_of};
 use crate::ids::Endpoint;
-use crate::sim::Fact;
+use crate::message_kinds::Purpose;
+use crate::sim::{BodyKind, Fact};
 use crate::view::View;
+use crate::view::causes::{Message, Moment, Trace};
 use crate::view::poll::vote;
-use crate::zab::{ServerState, SyncMode, SyncPlan, SyncReason, ZabFact};
+use crate::zab::{MessageKind, Pair, Phase, ServerState, SyncMode, SyncPlan, SyncReason, ZabFact};
+
+const SYNCS: [MessageKind; 3] = [MessageKind::Diff, MessageKind::Trunc, MessageKind::Snap];
+
+/// Whether a server decides something about an election in a moment.
+pub(super) fn is_of_election(moment: &Moment) -> bool {
+    use ZabFact::{ElectionEnded, QuorumForVote, VoteAdopted};
+    facts_of(moment).any(|fact| {
+        matches!(
+            fact,
+            Fact::Zab(VoteAdopted { .. } | QuorumForVote { .. } | ElectionEnded { .. })
+        )
+    })
+}
+
+/// The phase whose send stands for a message. In a recovery, the leader treats each learner at its own time.
+pub(super) fn phase_of(stretch: &Stretch<'_>, message: &Message) -> Option<Phase> {
+    let BodyKind::Zab(kind) = message.kind else {
+        return None;
+    };
+    let cause = message
+        .sender
+        .and_then(|sender| stretch.trace.cause(sender));
+    let recovers = |own: &Message| own.kind.row().purpose == Purpose::Recovery;
+    let mut syncs = sent(stretch, &SYNCS).peekable();
+    let has_syncs = syncs.peek().is_some();
+    let is_synced = has_syncs && syncs.all(|sync| sync.receiver().is_some());
+    match kind {
+        _ if message.kind.row().purpose == Purpose::Election => Some(Phase::Election),
+        MessageKind::LeaderInfo | MessageKind::AckEpoch if !is_synced => Some(Phase::Discovery),
+        _ if has_syncs && (recovers(message) || cause.is_some_and(recovers)) => {
+            Some(Phase::Synchronisation)
+        }
+        _ => None,
+    }
+}
+
+/// The send that decides a phase, if the stretch has it.
+pub(super) fn sends(stretch: &Stretch<'_>, phase: Phase, end: &View) -> Vec<Send> {
+    let send = match phase {
+        Phase::Election => Send {
+            arrows: votes(stretch, end),
+        },
+        Phase::Discovery => Send::of(stretch.trace, sent(stretch, &[MessageKind::LeaderInfo])),
+        Phase::Synchronisation | Phase::Broadcast => Send::of(stretch.trace, sent(stretch, &SYNCS)),
+    };
+    Vec::from_iter((!send.arrows.is_empty()).then_some(send))
+}
+
+/// The messages of these kinds from the latest leader that sends any, unless they have arrived before the stretch.
+fn sent<'a>(
+    stretch: &Stretch<'a>,
+    kinds: &'a [MessageKind],
+) -> impl Iterator<Item = &'a Message> + use<'a> {
+    let first = stretch.moments.start;
+    let messages = stretch.trace.messages.iter().filter(move |message| {
+        let ended = message
+            .receiver()
+            .or(message.stop().map(|(moment, _)| moment));
+        let is_of_kind = kinds.iter().any(|own| message.kind == BodyKind::Zab(*own));
+        is_of_kind && ended.is_none_or(|moment| moment >= first)
+    });
+    let leader = messages.clone().next_back().map(|message| message.from);
+    messages.filter(move |message| Some(message.from) == leader)
+}
 
 /// Zab's voters tell everybody each change of their mind, so a voter gets one arrow: to the candidate that it has come
 /// to support in the stretch, and supports at its end.
-pub(super) fn votes(stretch: &Stretch<'_>, end: &View) -> Vec<Arrow> {
+fn votes(stretch: &Stretch<'_>, end: &View) -> Vec<Arrow> {
     let moments = &stretch.trace.moments[stretch.moments.clone()];
     let has_decided = |who: Endpoint| {
         let own = moments.iter().filter(|moment| moment.at == Some(who));
-        own.flat_map(super::facts_of).any(|fact| {
+        own.flat_map(facts_of).any(|fact| {
             matches!(
                 fact,
                 Fact::Zab(ZabFact::VoteAdopted { .. } | ZabFact::QuorumForVote { .. })
@@ -35,24 +101,39 @@ pub(super) fn votes(stretch: &Stretch<'_>, end: &View) -> Vec<Arrow> {
     arrows.collect()
 }
 
-/// What a leader sends to `learner`, if the fact is its decision about that learner.
-pub(super) fn sync(fact: &Fact, to: Endpoint) -> Option<Cargo> {
-    let Fact::Zab(ZabFact::SyncChosen {
-        learner,
-        plan,
-        reason,
-    }) = *fact
-    else {
-        return None;
-    };
-    match (plan, reason) {
-        _ if to != learner.into() => None,
-        (SyncPlan::EmptyDiff, _) => Some(Cargo::Sync(SyncMode::Diff, None)),
-        (SyncPlan::Diff { .. }, SyncReason::InCommittedLog { max, .. }) => {
-            Some(Cargo::Sync(SyncMode::Diff, Some(max)))
-        }
-        (SyncPlan::Diff { .. }, _) => None,
-        (SyncPlan::Trunc { to, .. }, _) => Some(Cargo::Sync(SyncMode::Trunc, Some(to))),
-        (SyncPlan::Snap { zxid }, _) => Some(Cargo::Sync(SyncMode::Snap, Some(zxid))),
+/// What a message of discovery or synchronisation says.
+pub(super) fn content(trace: &Trace, message: &Message) -> Option<(Cargo, String)> {
+    use MessageKind::{Diff, LeaderInfo, Snap, Trunc};
+    if message.kind == BodyKind::Zab(LeaderInfo) {
+        let mut effects = facts_of(&trace.moments[message.receiver()?]);
+        return effects.find_map(|fact| match fact {
+            Fact::Zab(ZabFact::EpochAccepted { epoch, .. }) => {
+                Some((Cargo::Other, format!("epoch {}", epoch.number())))
+            }
+            _ => None,
+        });
     }
+    let (mode, name) = match message.kind {
+        BodyKind::Zab(Diff) => (SyncMode::Diff, "DIFF"),
+        BodyKind::Zab(Trunc) => (SyncMode::Trunc, "TRUNC"),
+        BodyKind::Zab(Snap) => (SyncMode::Snap, "SNAP"),
+        _ => return None,
+    };
+    let chosen = trace.reasons(message).find_map(|fact| match *fact {
+        Fact::Zab(ZabFact::SyncChosen {
+            learner,
+            plan,
+            reason,
+        }) if message.to == learner.into() => Some((plan, reason)),
+        _ => None,
+    });
+    let words = match chosen {
+        Some((SyncPlan::EmptyDiff, _)) => format!("empty {name}"),
+        Some(
+            (SyncPlan::Diff { .. }, SyncReason::InCommittedLog { max: zxid, .. })
+            | (SyncPlan::Trunc { to: zxid, .. } | SyncPlan::Snap { zxid }, _),
+        ) => format!("{name} to {}", Pair(zxid)),
+        _ => name.to_owned(),
+    };
+    Some((Cargo::Sync(mode), words))
 }

@@ -15,7 +15,7 @@ use crate::view::{ServerView, View};
 /// A small table that shows what a stretch has changed, where the logs do not.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Tally {
-    pub subject: Subject,
+    pub kind: TallyKind,
     pub title: String,
     pub rows: Vec<TallyRow>,
     /// The number of chips that make a majority.
@@ -24,7 +24,7 @@ pub struct Tally {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Subject {
+pub enum TallyKind {
     Votes,
     Members,
 }
@@ -65,7 +65,7 @@ impl Chip {
 impl Tally {
     /// Whether it takes the whole room of the logs. The members stand above the entries that change them.
     pub fn replaces_logs(&self) -> bool {
-        self.subject != Subject::Members
+        self.kind != TallyKind::Members
     }
 
     pub(super) fn of(stretch: &Stretch<'_>, before: &View, after: &View) -> Option<Self> {
@@ -93,7 +93,7 @@ pub(super) const fn term_of(fact: &Fact) -> Option<u64> {
 
 /// The latest term in which voters have answered. A failed election ends only when the next one begins, so a term
 /// that only has a candidate comes second.
-pub(super) fn contested_term(stretch: &Stretch<'_>) -> Option<u64> {
+fn contested_term(stretch: &Stretch<'_>) -> Option<u64> {
     let is_answer = |fact: &&Fact| !matches!(fact, Fact::Raft(RaftFact::StoodForElection { .. }));
     let answered = stretch.facts().filter(is_answer).filter_map(term_of).max();
     answered.or_else(|| stretch.facts().filter_map(term_of).max())
@@ -167,7 +167,7 @@ fn votes(title: String, rows: Vec<(ServerId, Vec<Chip>)>, after: &View) -> Optio
         chips,
     };
     Some(Tally {
-        subject: Subject::Votes,
+        kind: TallyKind::Votes,
         title,
         rows: rows.into_iter().map(row).collect(),
         majority,
@@ -241,7 +241,7 @@ fn members(before: &View, after: &View) -> Option<(Tally, bool)> {
         });
     }
     let tally = Tally {
-        subject: Subject::Members,
+        kind: TallyKind::Members,
         title: format!("Members, as known to {}", listed(&informed)),
         rows,
         majority: None,

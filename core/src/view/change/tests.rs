@@ -15,13 +15,12 @@ fn change(before: &str, stretch: &str) -> (Change, View) {
         player.position()
     };
     let (from, to) = (run(lines), run(stretch));
-    (player.change(from, to), player.view(&Scope::default()))
+    let change = player.change(from, to, Subject::Awaited);
+    (change, player.view(&Scope::default()))
 }
 
-fn arrows(change: &Change) -> Vec<String> {
-    let arrows = change.arrows.iter();
-    let words = |arrow: &Arrow| format!("{}>{} {}", arrow.from, arrow.to, arrow.label());
-    crate::sorting::distinct(arrows.map(words))
+fn sends(change: &Change) -> Vec<String> {
+    change.sends.iter().map(Send::words).collect()
 }
 
 fn rows(change: &Change) -> Vec<String> {
@@ -39,7 +38,7 @@ const LED: &str = "servers 3|timeout S1; until S1 leader and S1 committed 1 and 
 fn a_repair_shows_the_entries_that_came_and_those_that_went() {
     let split = "isolate S1; request S1; request S1; wait 5ms; timeout S2; until S2 committed 2; request S2; until S2 committed 3";
     let (change, view) = change(&format!("{LED}; {split}"), "heal all; wait 200ms");
-    assert!(arrows(&change).contains(&"S2>S1 entries 2, 3".to_owned()));
+    assert_eq!(sends(&change), ["“entries 2, 3” from S2 to S1"]);
     let s1 = ServerId::new(1);
     assert_eq!(change.turns, [(s1, Turn::SteppedDown)]);
     let log = change.log(s1).unwrap();
@@ -51,23 +50,25 @@ fn a_repair_shows_the_entries_that_came_and_those_that_went() {
 }
 
 #[test]
-fn a_split_vote_has_its_tally_and_one_arrow_for_the_rivals() {
+fn a_split_vote_has_its_tally_and_the_replies_to_each_rival() {
     let before = "servers 4|cut S1 S4; cut S2 S3";
     let (change, _) = change(before, "timeout S1; timeout S3; wait 40ms");
     assert_eq!(rows(&change), ["for S1: S1 S2", "for S3: S3 S4"]);
     assert_eq!(change.tally.as_ref().unwrap().majority, Some(3));
-    let mutual: Vec<_> = (change.arrows.iter())
-        .filter(|arrow| arrow.is_mutual)
-        .collect();
-    assert_eq!(mutual.len(), 1);
-    assert_eq!(mutual[0].label(), "no: has voted");
+    let expected = [
+        "“vote” from S2; “no: has voted” from S3",
+        "“vote” from S4; “no: has voted” from S1",
+    ];
+    let sorted = |line: &str| crate::sorting::distinct(line.split("; ").map(str::to_owned));
+    let found: Vec<_> = sends(&change).iter().map(|line| sorted(line)).collect();
+    assert_eq!(found, expected.map(sorted));
 }
 
 #[test]
 fn an_arrow_names_the_entries_of_all_terms() {
     let lines = "isolate S3; request S1; until S1 committed 2; timeout S2; until S2 committed 3; crash S3; heal all";
     let (change, _) = change(&format!("{LED}; {lines}"), "restart S3; wait 100ms");
-    assert_eq!(arrows(&change), ["S2>S3 entries 2, 3"]);
+    assert_eq!(sends(&change), ["“entries 2, 3” from S2 to S3"]);
 }
 
 #[test]
@@ -82,17 +83,18 @@ fn a_vote_that_is_lost_does_not_count() {
 fn the_logs_stay_when_they_decide_an_election() {
     let before = format!("{LED}; isolate S3; request S1; until S1 committed 2; crash S1; heal all");
     let (change, _) = change(&before, "timeout S3; wait 40ms");
-    assert_eq!(arrows(&change), ["S2>S3 no: your log lags"]);
+    let expected = [
+        "“vote for me” to S1 and S2; to S1: lost",
+        "“no: your log lags” from S2 to S3",
+    ];
+    assert_eq!(sends(&change), expected);
     assert_eq!(change.tally, None);
 }
 
 #[test]
 fn a_heal_shows_its_links_and_no_message_that_the_cut_has_lost() {
-    let (change, _) = change(
-        &format!("{LED}; isolate S3"),
-        "timeout S3; wait 30ms; heal all",
-    );
-    assert_eq!((arrows(&change), change.healed.len()), (Vec::new(), 2));
+    let (change, _) = change(&format!("{LED}; isolate S3"), "wait 30ms; heal all");
+    assert_eq!((sends(&change), change.healed.len()), (Vec::new(), 2));
 }
 
 #[test]
@@ -102,13 +104,60 @@ fn a_wipe_outranks_the_restart_that_follows_it() {
 }
 
 #[test]
-fn only_the_reply_to_a_request_is_an_answer() {
-    let before = format!("{LED}; client A open S1; until client A connected; wait 200ms");
-    let (read, _) = change(&before, "client A exists /; until client A idle");
-    assert_eq!(arrows(&read), ["S1>A answer"]);
-    let opening = format!("{LED}; client A open S1; wait 15ms");
-    let (handshake, _) = change(&opening, "until client A connected");
-    assert!(!arrows(&handshake).contains(&"S1>A answer".to_owned()));
+fn a_clients_answer_comes_with_its_request_and_without_the_servers_work() {
+    let before = format!("{LED}; client A open S2; until client A connected; wait 200ms");
+    let (change, _) = change(&before, "client A create /a; until client A idle");
+    let [request, answer] = &sends(&change)[..] else {
+        panic!("{:?}", sends(&change));
+    };
+    assert_eq!(request, "“create /a” from A to S2");
+    assert!(answer.ends_with("from S2 to A"), "{answer}");
+}
+
+#[test]
+fn a_candidate_asks_all_others_and_each_request_has_its_fate() {
+    let (change, _) = change("servers 5|cut S3 S4", "timeout S3; wait 9ms");
+    let [send] = &change.sends[..] else {
+        panic!("{:?}", sends(&change));
+    };
+    let receivers: Vec<_> = send.arrows.iter().map(|own| own.to.to_string()).collect();
+    assert_eq!(receivers, ["S1", "S2", "S4", "S5"]);
+    assert_eq!(
+        send.words(),
+        "“vote for me” to 4 servers; to S1, S2 and S5: on its way; to S4: blocked by a cut"
+    );
+    assert!(change.is_about_timers);
+}
+
+#[test]
+fn two_new_candidates_ask_for_votes_before_their_disks_have_the_term() {
+    let (change, _) = change("servers 3|wait 1ms", "timeout S1; timeout S3; wait 100us");
+    let expected = [
+        "“vote for me” to S2 and S3; about to be sent",
+        "“vote for me” to S1 and S2; about to be sent",
+    ];
+    assert_eq!(sends(&change), expected);
+}
+
+#[test]
+fn a_wait_for_a_leader_shows_its_votes_and_not_its_first_entry() {
+    let (change, _) = change("servers 3|wait 1ms", "timeout S1; until leader");
+    let expected = ["“vote for me” to S2 and S3", "“vote” from S2 and S3"];
+    assert_eq!(sends(&change), expected);
+}
+
+#[test]
+fn a_commit_shows_its_entry_and_then_the_confirmations() {
+    let (change, _) = change(
+        &format!("{LED}; crash S3"),
+        "request S1; until S1 committed 2",
+    );
+    let expected = [
+        "“entry 2” to S2 and S3; to S3: lost",
+        "“stored” from S2 to S1",
+    ];
+    assert_eq!(sends(&change), expected);
+    assert!(!change.is_about_timers);
 }
 
 #[test]
@@ -138,7 +187,7 @@ fn a_reconfiguration_shows_its_members() {
 fn a_new_leader_of_zab_shows_the_epochs() {
     let before = "protocol zab; servers 3|until leader and caught up; wait 200ms";
     let (change, _) = change(before, "crash S3; until S2 leader");
-    assert_eq!(arrows(&change), ["S2>S1 empty DIFF"]);
+    assert_eq!(sends(&change), ["“empty DIFF” from S2 to S1"]);
     let changed = [1, 2].map(|id| (ServerId::new(id), [true, true]));
     assert_eq!((&change.epochs[..], change.tally), (&changed[..], None));
 }
@@ -157,7 +206,7 @@ fn the_marks_turn_the_old_logs_into_the_new_ones() {
         for line in lines.split("; ") {
             let (from, before) = (player.position(), player.view(&Scope::default()));
             player.run(line).unwrap();
-            let change = player.change(from, player.position());
+            let change = player.change(from, player.position(), Subject::Awaited);
             let after = player.view(&Scope::default());
             for (old, new) in before.servers.iter().zip(&after.servers) {
                 let log = change.log(new.id);

@@ -4,10 +4,8 @@ use super::Stretch;
 use crate::gist::FactKind;
 use crate::ids::ServerId;
 use crate::raft::{CampaignFact, RaftFact, SnapshotFact};
-use crate::sentence::listed;
 use crate::server::ServerRole;
 use crate::sim::{Fact, WorldFact};
-use crate::spec::Ability;
 use crate::view::{ServerView, ViolationView};
 use crate::zab::ZabFact;
 
@@ -23,7 +21,6 @@ pub enum Turn {
     Resumed,
     Campaigned,
     Elected,
-    BecameMaster,
     SteppedDown,
     Wiped,
     TookSnapshot,
@@ -62,16 +59,11 @@ impl Turn {
         match (before.up, after.up) {
             _ if was_wiped => Some(Self::Wiped),
             (true, false) => Some(Self::Crashed),
-            _ if after.leads() && (has_won || !before.leads()) => {
-                let has_master = after.protocol.has(Ability::Slots);
-                Some(if has_master {
-                    Self::BecameMaster
-                } else {
-                    Self::Elected
-                })
-            }
+            _ if after.leads() && (has_won || !before.leads()) => Some(Self::Elected),
             (_, true) if told == Some(Self::Restarted) || !before.up => Some(Self::Restarted),
-            _ if before.leads() && !after.leads() => Some(Self::SteppedDown),
+            _ if before.leads() && !after.leads() && role != Some(ServerRole::Candidate) => {
+                Some(Self::SteppedDown)
+            }
             _ if after.paused && !before.paused => Some(Self::Paused),
             _ if before.paused && !after.paused => Some(Self::Resumed),
             _ if seeks_leader && !(role == before.running_role() && has_same_term) => {
@@ -101,48 +93,21 @@ impl Turn {
         })
     }
 
-    /// The words for several servers that have all taken this turn.
-    pub fn label_of(self, servers: &[ServerId]) -> String {
-        let names = match servers.len() {
-            0 | 1 => return self.label(),
-            2 | 3 => listed(servers),
-            count => format!("{count} servers"),
-        };
-        let verb = match self {
-            Self::Crashed => "crash",
-            Self::Restarted => "restart",
-            Self::Added => "start",
-            Self::Paused => "pause",
-            Self::Resumed => "resume",
-            Self::SteppedDown => "step down",
-            Self::Wiped => "lose their disks",
-            Self::TookSnapshot => "take snapshots",
-            Self::Forgot(leader) => return format!("{names} forget {leader}"),
-            Self::Ignored(candidate) => return format!("{names} ignore {candidate}"),
-            Self::Violation => return format!("violation at {names}"),
-            _ => return format!("{names}: {}", self.label()),
-        };
-        format!("{names} {verb}")
-    }
-
-    /// The words beside the server.
-    fn label(self) -> String {
+    /// The words that take the place of the server's role. `None` if the role tells the turn already.
+    pub fn label(self) -> Option<String> {
         let words = match self {
-            Self::Forgot(leader) => return format!("forgets {leader}"),
-            Self::Ignored(candidate) => return format!("ignores {candidate}"),
+            Self::Forgot(leader) => return Some(format!("forgets {leader}")),
+            Self::Ignored(candidate) => return Some(format!("ignores {candidate}")),
             Self::Violation => "violation seen here",
-            Self::Crashed => "crashes",
+            Self::Crashed | Self::Campaigned | Self::Elected => return None,
             Self::Restarted => "restarts",
             Self::Added => "starts",
-            Self::Paused => "pauses",
+            Self::Paused => "paused",
             Self::Resumed => "resumes",
-            Self::Campaigned => "new election",
-            Self::Elected => "new leader",
-            Self::BecameMaster => "new master",
             Self::SteppedDown => "steps down",
-            Self::Wiped => "loses its disk",
-            Self::TookSnapshot => "takes a snapshot",
+            Self::Wiped => "disk lost",
+            Self::TookSnapshot => "snapshot",
         };
-        words.to_owned()
+        Some(words.to_owned())
     }
 }

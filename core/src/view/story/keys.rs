@@ -12,6 +12,7 @@ use crate::raft::{RaftFact, Term};
 use crate::sim::{Fact, Record};
 use crate::sorting::SharedSort;
 use crate::time::{Duration, Time};
+use crate::view::change::Subject;
 use crate::zab::{Phase, ServerState, ZabFact};
 
 /// The kinds of key rows.
@@ -65,6 +66,15 @@ pub(crate) struct KeyRow {
 }
 
 impl KeyRow {
+    pub(crate) const fn subject(&self) -> Subject {
+        match self.key {
+            Key::NoLeader | Key::Refused | Key::Election => Subject::Election,
+            Key::Epoch => Subject::Phase(Phase::Discovery),
+            Key::Sync => Subject::Phase(Phase::Synchronisation),
+            _ => Subject::Event(self.event),
+        }
+    }
+
     pub(crate) const fn new(key: Key, event: EventId, time: Time) -> Self {
         Self {
             key,

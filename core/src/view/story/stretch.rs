@@ -13,6 +13,7 @@ use crate::server::ServerFact;
 use crate::sim::{DirectWrite, Fact, Record};
 use crate::sorting::SharedSort;
 use crate::time::Time;
+use crate::view::change::Subject;
 use crate::view::{NewsKind, Outcome, View};
 
 /// How many of the latest rows are looked at.
@@ -47,6 +48,7 @@ enum Worth {
 pub(crate) struct Headline {
     /// The server or client that the news is about.
     pub(crate) who: Option<Endpoint>,
+    pub(crate) subject: Subject,
     pub(crate) news: Vec<String>,
     pub(crate) below: Vec<String>,
 }
@@ -55,6 +57,7 @@ impl From<Clauses> for Headline {
     fn from((text, why): Clauses) -> Self {
         Self {
             who: None,
+            subject: Subject::Awaited,
             news: vec![text],
             below: Vec::from_iter(why),
         }
@@ -84,7 +87,7 @@ impl<'a> Run<'a> {
             return None;
         }
         let mut headline = Headline::from(self.clauses(row));
-        headline.who = row.who;
+        (headline.who, headline.subject) = (row.who, subject(row));
         // A leader that steps down belongs into the headline, whatever else happens at the same stop.
         if let Some(place) = told.iter().position(|(_, other)| is_step_down(other)) {
             let (_, other) = told.remove(place);
@@ -159,6 +162,21 @@ impl<'a> Run<'a> {
             fate => fate.clone(),
         };
         (writes::fate(self.world, own.writes, &fate, true), None)
+    }
+}
+
+fn subject(row: &Row<'_>) -> Subject {
+    match &row.topic {
+        Topic::Writes(_) => Subject::Entries,
+        Topic::Reconnections(_) => Subject::Situation,
+        Topic::Moments(group) if group.last.fact.gist().kind == FactKind::Connection => {
+            Subject::Situation
+        }
+        Topic::Moments(group) => Subject::Event(group.last.event),
+        Topic::Request(own) if !own.is_at_commit => {
+            Subject::Event(own.request.ended.map_or(row.event, |(event, _)| event))
+        }
+        _ => Subject::Event(row.event),
     }
 }
 

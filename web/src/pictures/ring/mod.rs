@@ -60,6 +60,7 @@ use crate::svg::number::num;
 
 use crate::svg::size::{use_resizing, use_size};
 pub(crate) use apart::Groups;
+pub(crate) use change::LIST_LINES;
 pub(crate) use explain::thing as explained;
 use geometry::Size;
 pub(crate) use hover::{Hover, use_hover};
@@ -95,6 +96,9 @@ pub(crate) struct StageProps {
     /// Whether the legend is shown.
     #[prop_or_default]
     pub legend: bool,
+    /// How many lines are kept free for the list of a step's sends, so that the servers stay in place between steps.
+    #[prop_or_default]
+    pub list_lines: usize,
     /// The path that is followed.
     #[prop_or_default]
     pub path: Option<Rc<PathView>>,
@@ -116,6 +120,7 @@ impl PartialEq for StageProps {
             playing,
             menus,
             legend,
+            list_lines,
             path,
             step,
             on,
@@ -123,6 +128,7 @@ impl PartialEq for StageProps {
         Rc::ptr_eq(view, &other.view)
             && (selected, lit, step, on) == (&other.selected, &other.lit, &other.step, &other.on)
             && (*playing, *menus, *legend) == (other.playing, other.menus, other.legend)
+            && *list_lines == other.list_lines
             && path.as_ref().map(Rc::as_ptr) == other.path.as_ref().map(Rc::as_ptr)
     }
 }
@@ -188,25 +194,22 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
     let seats = homes.borrow_mut().seats(view);
     let scene = view.scene.as_ref().filter(|_| crate::FULL);
     let wishes = scene.map(|it| it.servers.iter().map(|it| it.place).collect::<Vec<_>>());
+    let step = change::of_step(view);
+    // A figure keeps the room of its list, or the ring would grow under the pointer when the reader takes over.
+    let kept = use_mut_ref(|| 0);
+    let lines = (props.list_lines).max(step.map_or(*kept.borrow(), |_| LIST_LINES));
+    kept.replace(if props.menus { lines } else { 0 });
     let places = use_memo(
-        (*size, view.servers.len(), seats, wishes),
-        |(size, servers, seats, wishes)| match wishes {
+        (*size, view.servers.len(), seats, wishes, lines),
+        |(size, servers, seats, wishes, lines)| match wishes {
             Some(wishes) if crate::FULL => Layout::arranged(*size, wishes, seats),
-            _ => Layout::new(*size, *servers, seats),
+            _ => Layout::with_list(*size, *servers, seats, *lines),
         },
     );
     let path = props.path.clone().filter(|_| crate::FULL);
-    let step = change::of_step(view);
     let layout = use_memo(
-        (Same(places.clone()), path.clone().map(Same), step.cloned()),
-        |(places, path, step)| {
-            let layout = Layout::clone(&places.0);
-            match step {
-                Some(step) => layout.with_change(step),
-                None => layout,
-            }
-            .completed(path.as_ref().map(|path| &*path.0))
-        },
+        (Same(places.clone()), path.clone().map(Same)),
+        |(places, path)| Layout::clone(&places.0).completed(path.as_ref().map(|path| &*path.0)),
     );
     let acting = match props.selected {
         Some(Target::Server(id)) if crate::FULL && !props.menus => Some(id),
@@ -235,12 +238,11 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
         },
         _ => Html::default(),
     };
-    let votes = if props.menus {
+    let votes = if props.menus && step.is_none() {
         election::votes(view)
     } else {
         Vec::new()
     };
-    let has_arrows = step.is_some_and(|step| !step.arrows.is_empty());
     let Size { width, height } = layout.size;
     let acts = acting.and_then(|id| acts::bar(view, id, places, size.width, &props.on));
     // The acts beside a server take the place of its explanation.
@@ -251,7 +253,7 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
     let has_cargo = crate::FULL
         && (view.messages.iter()).any(|message| view.labels.value_in(message.id).is_some());
     let picture = html! {
-        <svg class={classes!("ring", has_cargo.then_some("has-cargo"), explained.map(|_| "explains"), props.playing.then_some("playing"), resizing.then_some("resizing"), props.path.as_ref().map(|_| "following"))} ref={picture} viewBox={format!("0 0 {} {}", num(width), num(height))}
+        <svg class={classes!("ring", step.map(|_| "rests"), has_cargo.then_some("has-cargo"), explained.map(|_| "explains"), props.playing.then_some("playing"), resizing.then_some("resizing"), props.path.as_ref().map(|_| "following"))} ref={picture} viewBox={format!("0 0 {} {}", num(width), num(height))}
             role="group" aria-label={summary(view)}
             onclick={hands.when(Hands::clicked)}
             oncontextmenu={hands.when(Hands::menu)}
@@ -279,9 +281,7 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
                 { zab::votes(view, &layout) }
                 { zab::synchronisation(view, &layout) }
             }
-            if !has_arrows {
-                { election::arrows(view, &layout, &votes) }
-            }
+            { election::arrows(view, &layout, &votes) }
             { change::arrows(view, &layout) }
             if crate::FULL {
                 <motion::Motion view={Same(Rc::clone(view))} layout={Same(Rc::clone(&layout))} marks={Same(Rc::clone(&marks))} />
@@ -299,7 +299,7 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
             }
             { clients(view, &layout, &marks) }
             { path_layer(path::Layer::Numbers) }
-            { change::notes(view, &layout) }
+            { change::list(view, &layout) }
             if !hands.lasso.is_empty() {
                 <polygon class="lasso" points={outline(&hands.lasso)} />
             }

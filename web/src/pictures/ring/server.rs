@@ -7,6 +7,7 @@ use quorumscope_core::ids::ServerId;
 use quorumscope_core::script::Protocol;
 use quorumscope_core::server::ServerRole;
 use quorumscope_core::spec::Ability;
+use quorumscope_core::view::change::Turn;
 use quorumscope_core::view::poll::{Answer, answers, quorums};
 use quorumscope_core::view::{ServerView, View};
 use quorumscope_core::zab::Phase;
@@ -60,6 +61,9 @@ pub(crate) struct Face {
     answers: Vec<(ServerId, f64, Answer)>,
     /// Had and needed of these, in each half of a joint configuration.
     quorums: Vec<(usize, usize)>,
+    /// Whether a step rests, and what it has done to this server.
+    rests: bool,
+    turn: Option<Turn>,
 }
 
 impl Face {
@@ -67,11 +71,9 @@ impl Face {
     pub(crate) fn of(view: &View, server: &ServerView, layout: &Layout) -> Self {
         // Its own answer is the server itself: it stands on no rim.
         let mut answers = answers(&view.labels, server);
-        // Beside a step's "wins the election", the count of a Zab leader's next phase would read as missing votes.
-        if super::change::of_step(view).is_some()
-            && server.has_role(ServerRole::Leader)
-            && !server.leads()
-        {
+        let step = super::change::of_step(view);
+        // In a step that rests, the arrows show who has answered, and only a candidate's count is news.
+        if step.is_some() && !server.has_role(ServerRole::Candidate) {
             answers.clear();
         }
         let others = answers.iter().filter(|(voter, _)| *voter != server.id);
@@ -101,7 +103,9 @@ impl Face {
             standing: members::standing(view, server),
             zab: Course::of(view, server),
             system: server.system.as_ref().map(|it| (it.part, it.badge.clone())),
-            answers: placed.collect(),
+            answers: placed.filter(|_| step.is_none()).collect(),
+            rests: step.is_some(),
+            turn: step.and_then(|step| step.turn(server.id)),
             quorums: quorums(&view.labels, server, &answers),
         }
     }
@@ -144,8 +148,16 @@ impl Face {
     /// The server's label: its role, or under Zab its phase until broadcast begins. A follower that is not a voter is
     /// labelled with its standing instead, such as `learner`.
     fn says(&self, is_brief: bool) -> Cow<'static, str> {
+        if let Some(words) = self.turn.and_then(Turn::label) {
+            return words.into();
+        }
         if !self.up {
             return "crashed".into();
+        }
+        let is_settled = (self.zab).is_none_or(|course| course.phase == Some(Phase::Broadcast));
+        let only_follows = self.running_role == Some(ServerRole::Follower) && self.standing.votes();
+        if self.rests && only_follows && is_settled && !self.lies && self.system.is_none() {
+            return "".into();
         }
         if self.lies {
             return if is_brief {
@@ -391,7 +403,12 @@ fn label(face: &Face, spot: &Spot) -> Html {
         };
         html! { <tspan {class} x={x.clone()} dy={line.clone()}>{ text }</tspan> }
     };
-    let role = || below("role", ROLE, &face.says(false), &face.says(true));
+    let class = match face.turn {
+        Some(Turn::Violation | Turn::Crashed | Turn::Paused | Turn::Wiped) => "role turn bad",
+        Some(_) => "role turn",
+        None => "role",
+    };
+    let role = || below(class, ROLE, &face.says(false), &face.says(true));
     let count = face.count(false).zip(face.count(true));
     let count = count.map(|(long, brief)| below("quorum", COUNT, &long, &brief));
     let rest = match label.words {
@@ -402,7 +419,7 @@ fn label(face: &Face, spot: &Spot) -> Html {
         Words::All => html! { <>{ role() }{ count }</> },
     };
     html! {
-        <text class="name" x={x.clone()} {y} text-anchor={label.anchor.name()}>
+        <text class="name" data-turn={face.turn.map(|_| face.id.to_string())} x={x.clone()} {y} text-anchor={label.anchor.name()}>
             <tspan>{ face.id.to_string() }</tspan>{ rest }
         </text>
     }

@@ -16,6 +16,7 @@ use crate::svg::number::num;
 
 /// The arcs of all timers that run, `elapsed` after the view was taken.
 pub(crate) fn arcs(view: &View, elapsed: Duration, layout: &Layout) -> Html {
+    let step = super::change::of_step(view);
     let left = |timer: TimerView, full| {
         let remaining = timer.remaining.saturating_sub(elapsed);
         left(TimerView { remaining, ..timer }, full)
@@ -27,7 +28,9 @@ pub(crate) fn arcs(view: &View, elapsed: Duration, layout: &Layout) -> Html {
             (Some(timer), _) => (timer, "timer"),
             (None, lease) => (lease?, "timer lease"),
         };
-        server.up.then_some(())?;
+        // A lease stays in a resting step, because only a lesson about leases has one.
+        let is_shown = step.is_none_or(|step| step.is_about_timers || server.timer.is_none());
+        (server.up && is_shown).then_some(())?;
         Some(arc(
             server.id.into(),
             class,
@@ -38,7 +41,7 @@ pub(crate) fn arcs(view: &View, elapsed: Duration, layout: &Layout) -> Html {
     });
     let radius = if layout.terse { 19.0 } else { 23.0 };
     let clients = view.clients.iter().filter_map(|client| {
-        let timer = client.timer?;
+        let timer = client.timer.filter(|_| step.is_none())?;
         let full = timer.total.as_micros();
         let class = "timer thin";
         Some(arc(

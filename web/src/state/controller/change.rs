@@ -27,16 +27,18 @@ impl<P: Pictures> Controller<P> {
     fn stretch(&self, model: &Model) -> Option<Stretch> {
         let here = model.player().position();
         if let Some(lecture) = self.presenting.lecture.as_ref().filter(|_| FULL) {
-            let rests = lecture.resting_step(model).is_some();
-            let start = lecture.step_start(model);
-            let step = start.map_or(Stretch::Opening(here), |start| Stretch::Step(start, here));
-            return rests.then_some(step);
+            let subject = lecture.resting_step(model)?.subject;
+            return Some(match lecture.step_start(model) {
+                Some(start) => Stretch::Step(start, here, subject),
+                None => Stretch::Opening(here),
+            });
         }
         if let Some(performance) = model.performance() {
             let direction = &performance.direction;
             let previous = direction.cues[..performance.step].last();
             let start = previous.map_or(direction.start, |cue| cue.at);
-            return (performance.has_arrived()).then_some(Stretch::Step(start, here));
+            let step = Stretch::Step(start, here, direction.cues[performance.step].subject);
+            return performance.has_arrived().then_some(step);
         }
         let is_row = FULL && self.following.is_picked && self.desk.why.is_some();
         let path = self.following.path.as_ref().filter(|_| is_row)?;

@@ -4,6 +4,7 @@ use super::Position;
 use super::sketch::Sketch;
 use crate::sentence::{About, Part, Sentence, Urgency};
 use crate::time::Time;
+use crate::view::change::Subject;
 
 /// One numbered step. That of a lecture has its words and its exact place once [`Player::reach`](super::Player::reach) has gone there.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -14,6 +15,8 @@ pub struct Cue {
     pub text: String,
     /// Why it happens, as a sentence.
     pub why: Option<String>,
+    /// What its sentence is about, which decides its evidence.
+    pub subject: Subject,
     /// What the picture marks. The last step also marks the evidence.
     pub about: About,
     /// Where a lecture begins to play it. Only routine lies between the previous step and this place.
@@ -58,6 +61,7 @@ impl Cue {
             at,
             text: String::new(),
             why: None,
+            subject: Subject::Awaited,
             about,
             from: at,
             action: None,

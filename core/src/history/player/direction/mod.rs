@@ -478,6 +478,7 @@ fn split_vote(player: &Player, keys: &[KeyRow]) -> Option<Cue> {
     then.seek(row.time);
     Some(Cue {
         label: Some("No leader".into()),
+        subject: row.subject(),
         ..Cue::new(then.position(), sentences, About::default())
     })
 }

@@ -11,6 +11,7 @@ use crate::sim::health::Health;
 use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::view::causes::Moment;
+use crate::view::change::Subject;
 use crate::view::{leader_of, operations_of, state_of, watches_of, what_is_so};
 
 impl Player {
@@ -112,6 +113,7 @@ impl Player {
         let sentences = std::iter::once(text).chain(why).collect();
         Cue {
             label: Some(label),
+            subject: Subject::Situation,
             ..Cue::new(self.position(), sentences, about)
         }
     }

@@ -15,6 +15,7 @@ use crate::sentence::{About, Part};
 use crate::sim::{Fact, Record, WorldFact};
 use crate::sorting::SharedSort;
 use crate::view::causes::{Request, Trace};
+use crate::view::change::Subject;
 use crate::view::is_exclusive;
 use crate::view::story::line::about;
 use crate::view::story::record::Session;
@@ -56,6 +57,7 @@ impl Row<'_> {
         let sentences = clauses.map(|clause| Part::of_clause(&clause)).collect();
         Cue {
             label: self.step.label(actors),
+            subject: Subject::Event(trace.moments[self.moment()].event),
             ..Cue::new(at, sentences, self.about.clone())
         }
     }

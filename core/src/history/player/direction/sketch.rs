@@ -7,6 +7,7 @@ use crate::sentence::Part;
 use crate::sim::Record;
 use crate::time::Time;
 use crate::view::Scope;
+use crate::view::change::Subject;
 use crate::view::story::line::about;
 use crate::view::story::stretch::Headline;
 use crate::view::story::{Run, words::acts};
@@ -98,10 +99,13 @@ impl Player {
 }
 
 impl Cue {
-    pub(super) fn tell(&mut self, Headline { who, news, below }: Headline) {
-        let lines = [news, below].into_iter().filter(|line| !line.is_empty());
+    pub(super) fn tell(&mut self, headline: Headline) {
+        self.subject = headline.subject;
+        let lines = [headline.news, headline.below]
+            .into_iter()
+            .filter(|line| !line.is_empty());
         self.say(lines.map(|clauses| joined(&clauses)).collect());
-        self.about.endpoints.extend(who);
+        self.about.endpoints.extend(headline.who);
     }
 }
 
@@ -118,7 +122,7 @@ fn tell_acts(step: &mut Cue, acted: Run<'_>, after: EventId) {
         acts::recap(acted).as_deref().map(Part::of_text),
     ));
     step.about = subject.unwrap_or_default();
-    step.has_news = false;
+    (step.has_news, step.subject) = (false, Subject::Situation);
 }
 
 /// Clauses as one line of sentences.

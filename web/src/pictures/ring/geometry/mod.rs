@@ -8,7 +8,6 @@
 
 mod arranged;
 mod bar;
-mod change;
 mod floor;
 mod labels;
 mod parting;
@@ -26,7 +25,6 @@ use self::ring::Ring;
 
 pub(crate) use crate::svg::geometry::{Area, Point, Segment, Size, inside};
 pub(crate) use arranged::bearing_of;
-pub(crate) use change::{NOTE_LETTERS, Note};
 pub(crate) use labels::{Anchor, LINE, Label, Words};
 pub(crate) use seats::{CAPTION, Homes, Seat};
 pub(crate) use steps::{Arrow, BADGE, Route};
@@ -107,8 +105,8 @@ pub(crate) struct Layout {
     pub(crate) form: Form,
     /// The path that is followed.
     pub(crate) route: Route,
-    /// What the step that rests has changed.
-    pub(crate) changes: change::Changes,
+    /// The room below all of them for the list of a step's sends.
+    pub(crate) list: Area,
     /// The room that all of them take.
     floor: Floor,
 }
@@ -168,6 +166,17 @@ impl Layout {
         best.1
     }
 
+    /// Like [`Self::new`], but keeps so many lines at the bottom free for the list of a step's sends.
+    pub(crate) fn with_list(pixels: Size, servers: usize, seats: &[Seat], lines: usize) -> Self {
+        let pixels = pixels.at_least(SMALLEST);
+        let list = lines as f64 * LINE * ring::magnification(pixels);
+        let height = (pixels.height - list).max(SMALLEST.height);
+        let mut layout = Self::new(Size { height, ..pixels }, servers, seats);
+        layout.size.height *= pixels.height / height;
+        layout.list.size.height = layout.size.height - layout.list.corner.y;
+        layout
+    }
+
     /// A picture with nothing in it.
     fn empty(pixels: Size, zoom: f64) -> Self {
         let size = Size {
@@ -185,7 +194,7 @@ impl Layout {
             clients: Vec::new(),
             form: Form::Ring,
             route: Route::default(),
-            changes: change::Changes::default(),
+            list: Area::new(0.0, size.height, size.width, 0.0),
             floor: Floor::new(size),
         }
     }

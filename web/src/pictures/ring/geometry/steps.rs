@@ -24,7 +24,7 @@ pub(crate) struct Arrow(pub(crate) [Point; 3]);
 
 impl Arrow {
     /// The part up to `share` of the way, by de Casteljau's construction.
-    pub(super) fn up_to(self, share: f64) -> Self {
+    fn up_to(self, share: f64) -> Self {
         let [from, control, to] = self.0;
         let first = Segment::new(from, control).at(share);
         let second = Segment::new(control, to).at(share);
@@ -99,15 +99,15 @@ impl Layout {
 }
 
 /// A path that is being placed. Its numbers belong on the links, so their floor has none of the layout's lines.
-pub(super) struct Steps<'a> {
+struct Steps<'a> {
     layout: &'a Layout,
-    pub(super) floor: Floor,
+    floor: Floor,
     /// The sender, the receiver and the bend of each arrow so far.
     arrows: Vec<(Endpoint, Endpoint, f64)>,
 }
 
 impl<'a> Steps<'a> {
-    pub(super) fn on(layout: &'a Layout) -> Self {
+    fn on(layout: &'a Layout) -> Self {
         Self {
             layout,
             floor: layout.floor.without_lines(),
@@ -116,7 +116,7 @@ impl<'a> Steps<'a> {
     }
 
     /// The arrow that crosses the least, and keeps off the other arrows between the same ends.
-    pub(super) fn arrow(&mut self, from: Endpoint, to: Endpoint, is_lost: bool) -> Option<Arrow> {
+    fn arrow(&mut self, from: Endpoint, to: Endpoint, is_lost: bool) -> Option<Arrow> {
         let layout = self.layout;
         let link = Segment::new(layout.place(from)?, layout.place(to)?);
         let ends = [layout.thing(from)?, layout.thing(to)?];
@@ -182,7 +182,7 @@ impl<'a> Steps<'a> {
     }
 
     /// Asks the things that follow to keep off an arrow.
-    pub(super) fn keep_clear(&mut self, arrow: Arrow) {
+    fn keep_clear(&mut self, arrow: Arrow) {
         for piece in arrow.pieces() {
             self.floor.draw(piece, 0.0, 5.0);
         }
@@ -196,7 +196,7 @@ impl<'a> Steps<'a> {
         }
     }
 
-    pub(super) fn take(&mut self, best: Option<Offer>, wish: Shape) -> Point {
+    fn take(&mut self, best: Option<Offer>, wish: Shape) -> Point {
         let shape = best.map_or(wish, |offer| offer.shape);
         self.floor.put(Thing::Note, shape);
         shape.centre

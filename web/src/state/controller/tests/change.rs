@@ -1,8 +1,11 @@
 //! The picture of a step: what it has changed on the ring and in the logs.
 
+use quorumscope_core::view::change::{self, Send};
+
 use super::page::Page;
 use crate::state::action::Action;
 use crate::state::lecture::Wish;
+use crate::state::scenarios::SCENARIOS;
 
 const REPAIR: &str = "timeout S1; until S1 committed 1 and caught up; isolate S1; request S1; wait 5ms; timeout S2; until S2 committed 2; request S2; wait 100ms; heal all; wait 200ms";
 
@@ -23,7 +26,7 @@ fn present(page: &mut Page, mut look: impl FnMut(&Page)) {
     while !page.has("[data-present=next][aria-disabled]") {
         page.press("PageDown");
         if page.is_playing() {
-            page.lacks("[data-decides], [data-deleted], .tally");
+            page.lacks("[data-decides], .log [data-deleted], [data-tally]");
             page.press("PageDown");
         }
         look(page);
@@ -53,7 +56,7 @@ fn the_slides_of_a_repair_show_votes_and_a_struck_entry_at_one_scale_without_hea
 }
 
 #[test]
-fn the_arrow_of_a_step_is_the_message_that_its_script_has_waited_for() {
+fn a_step_shows_the_whole_send_of_the_message_that_its_script_has_waited_for() {
     let mut page = Page::at("?paused&scenario=lost-probe");
     let mut arrows = Vec::new();
     present(&mut page, |page| {
@@ -65,18 +68,47 @@ fn the_arrow_of_a_step_is_the_message_that_its_script_has_waited_for() {
             arrows.extend(ends.into_iter().map(str::to_owned));
         }
     });
-    assert_eq!(arrows, ["S1->S3"]);
+    assert_eq!(arrows, ["S1->S2", "S1->S3"]);
 }
 
 #[test]
-fn servers_that_take_the_same_turn_share_its_words() {
+fn a_turn_takes_the_place_of_its_servers_role_and_followers_have_none() {
     let mut page = run(
         "servers 5\n",
         "timeout S1; until S1 committed 1 and caught up; wait 100ms; crash S2; crash S3; wait 50ms",
     );
     let mut words = Vec::new();
-    present(&mut page, |page| words.extend(page.texts(".note.turn.bad")));
-    assert_eq!(words, ["S2 and S3 crash"]);
+    present(&mut page, |page| {
+        words.extend(page.texts("[data-turn] .turn.bad"));
+        assert!(!page.texts(".ring .role").concat().contains("follower"));
+    });
+    assert_eq!(words, ["crashed", "crashed"]);
+}
+
+#[test]
+fn every_step_of_every_scenario_names_its_sends_whole_in_the_list() {
+    let mut drawn = 0;
+    for scenario in SCENARIOS {
+        let mut page = Page::at(&format!("?paused&scenario={}", scenario.file));
+        present(&mut page, |page| {
+            let Some(step) = change::of(&page.screen.view) else {
+                return;
+            };
+            let case = format!("{}: {}", scenario.file, page.text(".headline"));
+            let words: Vec<_> = step.sends.iter().map(Send::words).collect();
+            assert!(step.sends.len() <= 3, "{case}");
+            page.lacks("[data-decides] text");
+            if page.screen.desk.in_clients_view {
+                return;
+            }
+            let arrows: usize = step.sends.iter().map(|send| send.arrows.len()).sum();
+            assert_eq!(page.count("[data-decides]"), arrows, "{case}");
+            let list = page.texts(".sends text").concat().replace(' ', "");
+            assert!(list.starts_with(&words.concat().replace(' ', "")), "{case}");
+            drawn += arrows;
+        });
+    }
+    assert!(drawn > 500, "{drawn}");
 }
 
 #[test]

@@ -338,6 +338,7 @@ impl Storyboard {
         };
         let cue = self.push(Telling::Given);
         cue.tell(words.into());
+        cue.subject = row.subject();
         cue
     }
 
