@@ -116,7 +116,7 @@ fn a_clients_answer_comes_with_its_request_and_without_the_servers_work() {
 
 #[test]
 fn a_candidate_asks_all_others_and_each_request_has_its_fate() {
-    let (change, _) = change("servers 5|cut S3 S4", "timeout S3; wait 9ms");
+    let (change, _) = change("servers 5|cut S3 S4", "timeout S3; wait 3ms");
     let [send] = &change.sends[..] else {
         panic!("{:?}", sends(&change));
     };
