@@ -149,19 +149,19 @@ mod tests {
         ("never_retry_writes", 0),
         ("new_leader_extends_leases", 0),
         ("only_leader_expires_leases", 0),
-        ("renewals_ask_majority", 27),
+        ("renewals_ask_majority", 163),
         ("resume_from_next_revision", 0),
         ("cancel_compacted_watches", 5),
         ("compaction_keeps_tombstones", 11),
-        ("watches_keep_their_place", 16),
+        ("watches_keep_their_place", 21),
         ("waiter_checks_own_key", 0),
         ("fence_checks_revision", 0),
         ("up_to_date_vote", 6),
         ("sync_before_reply", 6),
-        ("commit_bound_by_new_entries", 10),
+        ("commit_bound_by_new_entries", 2),
         ("joint_majorities", 10),
         ("one_change_at_a_time", 3),
-        ("read_fresh_acks", 10),
+        ("read_fresh_acks", 34),
     ];
 
     #[test]
