@@ -714,6 +714,7 @@ export class QuorumScope extends HTMLElement {
     const size = this.#has(FULL) ? FULL : await sizeForFragment(fragment);
     if (fragment !== location.hash) return;
     this.#followAddress(size, () => {
+      this.#runs.noteFragment();
       try {
         this.#handle?.loadFragment(fragment);
       } catch {

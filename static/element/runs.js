@@ -102,6 +102,7 @@ export class Runs {
     this.#handle = handle;
     this.#size = size;
     this.#stores = this.#mayStore();
+    this.noteFragment();
     handle.keepRuns(this.#stores);
     const { signal } = (this.#listening = new AbortController());
     /** @type {(target: EventTarget, name: string, listener: (event: any) => void) => void} */
@@ -140,6 +141,7 @@ export class Runs {
     this.#handle?.storeRun();
     // The run of the entry goes before its link, even while its module is still loading.
     this.#hasResumed = stamped() !== undefined;
+    if (this.#hasResumed) this.noteFragment();
     this.#apply(stampedSize(), () => {
       // The run that was on the screen may have stamped the entry during the download.
       if (entry !== history.state) history.replaceState(entry, "");
@@ -180,13 +182,22 @@ export class Runs {
     return this.#hasResumed;
   }
 
+  // The fragment of the address that the page has dealt with.
+  #opened = location.hash;
+  noteFragment() {
+    this.#opened = location.hash;
+  }
+
   // Has the present entry of the history name the run, and takes a link out of the address once the run has left it.
   restamp() {
-    if (!this.#stamp) return;
+    // The reader has just followed a link, and the run on the screen is about to make way for it.
+    const awaitsLink = location.hash.startsWith("#run=") && location.hash !== this.#opened;
+    if (!this.#stamp || awaitsLink) return;
     const [slot, id, hasLeftAddress, lecture] = this.#stamp;
     try {
       history.replaceState({ ...history.state, quorumscope: { slot, id, lecture, size: this.#size } }, "");
       if (hasLeftAddress && location.hash.startsWith("#run=")) showScenario("");
+      this.#opened = location.hash;
     } catch {
       // Browsers limit how often a page may do this. The run is still among the recent ones.
     }
