@@ -158,7 +158,7 @@ impl Task {
             }
             // The programs would lose their sessions during a pause.
             Step::Pause(text) => Ok(text.clone().unwrap_or_default()),
-            Step::Wait(_) => expected(true),
+            Step::Wait(_) | Step::About(_) => expected(true),
             Step::End { .. } => {
                 run.report.has_ended = true;
                 expected(true)

@@ -121,7 +121,7 @@ fn significant(line: &str) -> Option<String> {
     });
     let words: Vec<_> = words.collect();
     match words[..] {
-        [] | ["say" | "title", ..] => None,
+        [] | ["say" | "title" | "about", ..] => None,
         ["---", ..] => Some("---".to_owned()),
         ["pause", text, ..] if text.starts_with('"') => Some("pause".to_owned()),
         _ => Some(words.join(" ")),

@@ -284,6 +284,7 @@ impl Player {
                 self.set_deck(deck);
                 Ok(self.say(true, text))
             }
+            Step::About(_) => Ok(step.to_string()),
             Step::Say(text) => {
                 let time = self.end();
                 self.branch_mut().said.push((time, text.clone()));

@@ -375,6 +375,7 @@ impl Program {
                         text: text.clone(),
                     });
                 }
+                Step::About(_) => self.done(now),
                 Step::Say(text) => return Want::Say(Note::part(now, text)),
                 Step::Pause(card) => return Want::Wait(Waiting::Reader(card.clone())),
                 Step::Ask { question, choices } => {

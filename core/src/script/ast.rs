@@ -18,6 +18,7 @@ use super::ast::condition::{Condition, Fact};
 use super::ast::setting::Setting;
 use super::limits::FORMAT_VERSION;
 use crate::digest::Digest;
+use crate::ids::ClientId;
 use crate::machine::Protocol;
 use crate::time::{Duration, Time};
 
@@ -99,6 +100,8 @@ pub enum Step {
     ExpectViolated(&'static str),
     /// The title of what follows.
     Title(String),
+    /// The subject of the next sentence, which decides the arrows of its step.
+    About(NamedSubject),
     /// A sentence for the reader.
     Say(String),
     /// The run stops until the reader goes on; with a text, a card shows it.
@@ -151,6 +154,34 @@ impl Step {
             Self::Title(_) | Self::Say(_) | Self::Pause(_) | Self::Ask { .. }
         )
     }
+}
+
+/// The subjects that an author can name for a sentence.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NamedSubject {
+    /// The state of the cluster, which needs no arrows.
+    State,
+    /// The latest election.
+    Election,
+    /// The entries that were last sent, committed or deleted.
+    Entries,
+    /// The first phase after an election of Zab.
+    Discovery,
+    /// The second phase after an election of Zab.
+    Synchronisation,
+    /// The latest request, answer or event of a client.
+    Client(ClientId),
+}
+
+impl NamedSubject {
+    /// The subjects that one word names.
+    pub(super) const WORDS: [(&str, Self); 5] = [
+        ("state", Self::State),
+        ("election", Self::Election),
+        ("entries", Self::Entries),
+        ("discovery", Self::Discovery),
+        ("synchronisation", Self::Synchronisation),
+    ];
 }
 
 /// An answer to a question of a lesson.

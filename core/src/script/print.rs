@@ -10,7 +10,7 @@ use super::ast::command::{
     ClientAction, Command, Disk, EndpointRef, FollowerFault, Quality, ServerRef, Split, Timers,
 };
 use super::ast::condition::{Comparison, Condition, EVENTS, Fact, name_of};
-use super::ast::{Choice, Header, Script, Step};
+use super::ast::{Choice, Header, NamedSubject, Script, Step};
 use super::parse::lexer::{Path, Quoted};
 use super::{ClientState, Counter, ServerState};
 use crate::contract::gated;
@@ -75,6 +75,11 @@ impl Display for Step {
             Self::ExpectRefused(command) => write!(f, "expect refused {command}"),
             Self::ExpectViolated(invariant) => write!(f, "expect violated {invariant}"),
             Self::Title(text) => write!(f, "title {}", Quoted(text)),
+            Self::About(NamedSubject::Client(client)) => write!(f, "about client {client}"),
+            Self::About(subject) => {
+                let named = NamedSubject::WORDS.iter().find(|(_, own)| own == subject);
+                write!(f, "about {}", named.map_or("", |(word, _)| word))
+            }
             Self::Say(text) => write!(f, "say {}", Quoted(text)),
             Self::Pause(None) => f.write_str("pause"),
             Self::Pause(Some(text)) => write!(f, "pause {}", Quoted(text)),

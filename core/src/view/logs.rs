@@ -9,7 +9,7 @@ use super::coordination::quoted;
 use super::labels::{raft_log, zookeeper_command};
 use super::news::{Cut, Method};
 use super::poll::{Answer, quorums};
-use super::{EntryView, ServerView, View};
+use super::{EntryKind, EntryView, ServerView, View};
 use crate::base::direct::Assignment;
 use crate::ids::{ServerId, Zxid};
 use crate::raft::Index;
@@ -65,6 +65,57 @@ pub fn versions(view: &View, index: u64) -> Vec<Version<'_>> {
         versions[place].committed.extend(knows.then_some(server.id));
     }
     versions
+}
+
+/// What the logs hold at one place. A later kind needs more room in a picture.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+pub enum Holding {
+    #[default]
+    Nothing,
+    /// A no-op, or the opening, move or end of a session.
+    Bookkeeping,
+    /// The same operation in every log that has an entry there.
+    Operation,
+    /// Operations that differ from server to server.
+    Several,
+}
+
+/// What an entry does, without the ballot of Multi-Paxos.
+pub fn operation<'a>(view: &'a View, server: ServerId, entry: &'a EntryView) -> &'a str {
+    let slot = view.labels.slot(server, entry.index);
+    slot.map_or(&entry.label, |slot| &slot.value)
+}
+
+/// Whether an entry is the protocol's or a session's own business, and not a write.
+pub fn is_bookkeeping(view: &View, server: ServerId, entry: &EntryView) -> bool {
+    matches!(entry.kind, EntryKind::NoOp | EntryKind::Epoch)
+        || view.labels.is_of_session(server, entry.index)
+}
+
+/// The entries at a place, with their servers. A hole of Multi-Paxos is none.
+pub fn entries_at(view: &View, index: u64) -> impl Iterator<Item = (ServerId, &EntryView)> {
+    let entries = (view.servers.iter()).filter_map(move |own| Some((own.id, own.entry(index)?)));
+    entries.filter(|(_, entry)| entry.kind != EntryKind::Hole)
+}
+
+pub fn holding(view: &View, index: u64) -> Holding {
+    let content = |(server, entry)| {
+        let value = view.labels.entry_value(server, index);
+        (operation(view, server, entry), value)
+    };
+    let mut entries = entries_at(view, index);
+    let Some((server, entry)) = entries.next() else {
+        return Holding::Nothing;
+    };
+    let first = content((server, entry));
+    // The records of a small system are each server's own, even where they read alike.
+    if entry.kind == EntryKind::Record || entries.any(|other| content(other) != first) {
+        Holding::Several
+    } else if is_bookkeeping(view, server, entry) {
+        Holding::Bookkeeping
+    } else {
+        Holding::Operation
+    }
 }
 
 /// The end of a log that its server has just deleted.

@@ -487,5 +487,5 @@ fn the_first_page_shows_a_request_in_every_log() {
     let page = crate::page::Page::at("index.html");
     page.click("[data-act=request]");
     page.advance(300);
-    page.wait_until("$$('.entry.committed:not(.minor)').filter(entry => entry.textContent.includes('x = 1')).length === 5");
+    page.wait_until("$$('.entry.committed:not(.minor)').filter(entry => entry.ariaLabel.includes('x = 1')).length === 5");
 }

@@ -84,12 +84,12 @@ fn typed_logs_stay_in_my_runs_when_another_run_replaces_them() {
     page.pick("more-menu", "Edit the logs");
     page.fill(&cell("S1 entry 1"), "3:y=7");
     page.press("Enter");
-    page.reads("[data-entry='S1:1']", "y = 7");
+    page.see("[data-entry='S1:1'][aria-label*='y = 7']");
     page.push("Start again");
     page.wait_until("!$('[data-entry]')");
     page.click(".more-menu > summary");
     page.click("[data-recent]");
-    page.reads("[data-entry='S1:1']", "y = 7");
+    page.see("[data-entry='S1:1'][aria-label*='y = 7']");
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn logs_that_are_being_typed_survive_other_settings_until_they_are_cancelled() {
     page.click("dialog [type=submit]");
     page.wait_until("!$('dialog.settings, form.settings')");
     page.push("Start from here");
-    page.reads("[data-entry='S1:1']", "y = 7");
+    page.see("[data-entry='S1:1'][aria-label*='y = 7']");
     page.wait_until("$('quorum-scope').script.includes('seed 77')");
 
     page.pick("more-menu", "Edit the logs");
@@ -127,7 +127,7 @@ fn logs_that_are_being_typed_survive_other_settings_until_they_are_cancelled() {
     page.pick("more-menu", "Edit the logs");
     page.push("Start from here");
     page.wait_until("!$('form.given')");
-    page.reads("[data-entry='S1:1']", "y = 7");
+    page.see("[data-entry='S1:1'][aria-label*='y = 7']");
 }
 
 #[test]
@@ -155,7 +155,7 @@ fn a_form_submits_what_was_typed_right_after_a_slow_frame() {
     page.pick("more-menu", "Edit the logs");
     page.fill(&cell("S1 entry 1"), "3:y=7");
     page.press("Enter");
-    page.reads("[data-entry='S1:1']", "y = 7");
+    page.see("[data-entry='S1:1'][aria-label*='y = 7']");
 }
 
 #[test]
@@ -171,6 +171,6 @@ fn a_half_typed_setting_survives_a_redraw_and_reaches_the_editor_through_a_repla
     page.push("Play the same actions again");
     page.wait_until("!$('form.settings')");
     page.push("Start from here");
-    page.reads("[data-entry='S1:1']", "y = 7");
+    page.see("[data-entry='S1:1'][aria-label*='y = 7']");
     page.wait_until("$('quorum-scope').script.includes('seed 78')");
 }

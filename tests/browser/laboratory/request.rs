@@ -19,7 +19,7 @@ fn request_is_the_first_act_below_the_ring_beside_a_leader_and_on_a_phone() {
         page.click(&format!(
             ".thumb-acts div > [data-command='request {leader}']:first-child"
         ));
-        page.reads(&format!("[data-log={leader}]"), "x = 1");
+        page.see(&format!("[data-log={leader}] [aria-label*='x = 1']"));
     }
     let page = Page::at("laboratory.html?paused&protocol=chubby");
     page.reads(".cluster-acts button", "Crash leader");
@@ -48,40 +48,40 @@ fn with_two_leaders_request_offers_both_and_no_button_moves() {
         page.see(&format!("[data-request={leader}]:focus"));
     }
     page.press("Enter");
-    page.reads("[data-log=S1]", "x = 1");
+    page.see("[data-log=S1] [aria-label*='x = 1']");
     page.click("[data-act=request]");
-    page.reads("[data-log=S5]", "x = 2");
+    page.see("[data-log=S5] [aria-label*='x = 2']");
     page.click("[data-server=S1]");
     page.press("c");
-    page.reads("[data-log=S1]", "x = 3");
+    page.see("[data-log=S1] [aria-label*='x = 3']");
 
     page.ask("cluster.show = 'ring log request'");
     page.click(".bar [data-request=S5]");
-    page.reads("[data-log=S5]", "x = 4");
+    page.see("[data-log=S5] [aria-label*='x = 4']");
 }
 
 #[test]
-fn cells_hold_term_and_operation_until_the_log_outgrows_them() {
+fn operations_stand_level_above_their_columns_until_the_log_outgrows_them() {
     let (page, leader) = Page::led();
     page.resize(1920, 1080);
     page.run(&format!("client A open {leader}"));
     page.advance(200);
     page.push("Request");
     page.advance(200);
-    page.reads("[data-entry='S5:3']:not(.minor)", "2 x = 1");
-    page.reads("[data-entry='S5:2'].minor", "open A");
-    page.reads("[data-entry='S5:1'].minor", "no-op");
+    page.reads("[data-column='3'] .object:not(.minor)", "x = 1");
+    page.reads("[data-column='2'] .minor", "open");
+    page.reads("[data-column='1'] .minor", "no-op");
     page.reads("[data-applied=S5]", "x = 1");
     page.wait_until("$('.log').getBoundingClientRect().height > 0.9 * $('.log-room').clientHeight");
     for _ in 0..8 {
         page.push("Request");
     }
-    // The cells get narrower before they become squares.
-    page.reads("[data-entry='S5:3']", "2 x = 1");
+    // The columns get narrower before their operations are slanted.
+    page.see("[data-column='11'] .object:not([transform])");
     for _ in 0..6 {
         page.push("Request");
     }
-    page.reads(".log .indices", "x = 15");
+    page.reads("[data-column='17'] .object[transform]", "x = 15");
     assert_eq!(page.text("[data-entry='S5:3']"), "2");
 }
 

@@ -54,7 +54,7 @@ fn a_click_on_an_entry_lights_its_path_column_znode_and_row_and_keys_step_along_
     ] {
         page.run(line);
     }
-    page.reads("[data-entry='S3:5']", "1 set /app");
+    page.reads("[data-column='5']", "set /app");
     page.click("[data-entry='S3:5']");
     page.reads(".told-line.open .told", "A changes /app");
     assert_eq!(page.eval("$$('.ring [data-step]').length"), 8);

@@ -27,10 +27,10 @@ use crate::panels::time_bar::Scrubber;
 use crate::panels::transport::{PAUSE, PLAY};
 use crate::panels::znodes::Znodes;
 use crate::panels::{disaster, phases, request};
-use crate::pictures::diagram;
+use crate::pictures::diagram::{self, StepMessages};
 use crate::pictures::log::LogGrid;
 use crate::pictures::registry::Room;
-use crate::pictures::ring::{LIST_LINES, Stage};
+use crate::pictures::ring::{Evidence, Stage};
 use crate::state::action::{Action, Favourite, GuideKind};
 use crate::state::model::Model;
 
@@ -43,8 +43,8 @@ pub(crate) fn figure(screen: &Screen, model: &Model, parts: Parts, offers_reques
     let stage = html! {
         if parts.ring {
             <section class="room-stage" role="group" aria-label="Cluster">
-                <Stage view={screen.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing} menus=true
-                    list_lines={if performance.is_some() { LIST_LINES } else { 0 }} on={screen.on_intent[0].clone()} />
+                <Stage view={screen.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing} menus=true on={screen.on_intent[0].clone()} />
+                <Evidence view={screen.view.clone()} has_steps={performance.is_some()} />
             </section>
         }
     };
@@ -178,7 +178,10 @@ fn below(screen: &Screen, parts: Parts) -> Html {
             }
             if FULL && parts.time {
                 <section class="room-time" role="group" aria-label="Time">
-                    { for screen.diagram.runs.iter().map(|run| diagram::of_figure(run, screen.view.time, desk.light.clone(), on)) }
+                    // The messages of several runs have nothing in common but their numbers.
+                    <ContextProvider<StepMessages> context={(screen.diagram.runs.len() == 1).then(|| StepMessages::of(&screen.view)).unwrap_or_default()}>
+                        { for screen.diagram.runs.iter().map(|run| diagram::of_figure(run, screen.view.time, desk.light.clone(), on)) }
+                    </ContextProvider<StepMessages>>
                 </section>
             }
             if parts.log && screen.view.scene.is_none() {

@@ -11,7 +11,7 @@ use super::screen::Screen;
 use crate::browser::focus::{focused_within, rove};
 use crate::fixed::Fixed;
 use crate::panels::given::EditableLogs;
-use crate::pictures::diagram::TimeDiagram;
+use crate::pictures::diagram::{StepMessages, TimeDiagram};
 use crate::pictures::log::Fitted;
 use crate::pictures::log::LogGrid;
 use crate::state::action::Action;
@@ -41,7 +41,9 @@ pub(super) fn lower(screen: &Screen) -> Html {
                 }
                 if let Some(diagram) = diagram {
                     <section class="room-time" aria-label="Time">
-                        <TimeDiagram {diagram} now={screen.view.time} lit={desk.light.clone()} on={on.clone()} />
+                        <ContextProvider<StepMessages> context={StepMessages::of(&screen.view)}>
+                            <TimeDiagram {diagram} now={screen.view.time} lit={desk.light.clone()} on={on.clone()} />
+                        </ContextProvider<StepMessages>>
                     </section>
                 }
                 { pictures::room(screen).unwrap_or_default() }

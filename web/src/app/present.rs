@@ -20,7 +20,7 @@ use crate::panels::notice::{NoticeBar, warning_bar};
 use crate::panels::runs::RefusalNotice;
 use crate::panels::{phases, present, state_line};
 use crate::pictures::diagram::Stretch;
-use crate::pictures::ring::{Stage, Ticker, explained};
+use crate::pictures::ring::{Evidence, Stage, Ticker, explained};
 use crate::pictures::tally;
 use crate::state::action::Action;
 use crate::state::change::Scale;
@@ -83,6 +83,8 @@ pub(super) fn page(screen: &Screen, model: &Model, lecture: &Lecture) -> Html {
     let pane = (desk.in_clients_view.then_some(CLIENTS)).or(desk.shown_pane.map(Pane::word));
     let says = (desk.menu.as_ref()).and_then(|menu| explained(&shown.view, &menu.target));
     let has_choice = offers::has_cards(&screen.view) && lecture.picture(model).is_none();
+    let ring = ring_view(screen);
+    let servers = screen.change.scale().map_or(0, |scale| scale.servers);
     let other_view = has_choice.then_some(!desk.in_clients_view);
     html! {
         <Scaled {class} {pane} root={screen.root.clone()}>
@@ -95,10 +97,11 @@ pub(super) fn page(screen: &Screen, model: &Model, lecture: &Lecture) -> Html {
             }
             <section class="room-stage" aria-label="Cluster">
                 <ContextProvider<Fixed<Ticker>> context={screen.ticker.clone()}>
-                    <Stage view={ring_view(screen)} selected={desk.selected.clone()} lit={desk.light.clone()}
-                        playing={model.playback.playing} list_lines=4 on={screen.on_intent[0].clone()} />
+                    <Stage view={ring.clone()} selected={desk.selected.clone()} lit={desk.light.clone()}
+                        playing={model.playback.playing} {servers} on={screen.on_intent[0].clone()} />
                 </ContextProvider<Fixed<Ticker>>>
             </section>
+            <Evidence view={ring} has_steps=true />
             { picture(screen, model, lecture) }
             { present::bar(lecture, model, state, screen.presenting.is_exporting(), other_view, on) }
             <div class="overlays">
@@ -118,8 +121,9 @@ pub(super) fn page(screen: &Screen, model: &Model, lecture: &Lecture) -> Html {
 
 /// Whether the slides have the strip of Zab's phases. In the clients' view, only a run with a change of leader needs it.
 fn has_phases(screen: &Screen) -> bool {
-    let recovers = screen.change.scale().is_some_and(|scale| scale.recovers);
-    screen.view.protocol.has(Ability::Epochs) && (recovers || !screen.desk.in_clients_view)
+    let scale = screen.change.scale().unwrap_or_default();
+    let elects = scale.elects && !screen.desk.in_clients_view;
+    screen.view.protocol.has(Ability::Epochs) && (scale.recovers || elects)
 }
 
 /// The clients' view teaches the service without consensus, and draws the clients' messages itself.
@@ -158,10 +162,13 @@ fn picture(screen: &Screen, model: &Model, lecture: &Lecture) -> Html {
         let covers = tally.is_some_and(Tally::replaces_logs);
         // A service's own picture needs the whole room to be legible.
         let has_form = matches!(screen.desk.shown_pane, Some(Pane::Form(_)));
+        let scale = screen.change.scale().unwrap_or_default();
+        // The members have their room on every slide, so that the rows stay in place.
+        let has_members = scale.reconfigures && screen.desk.shown_pane == Some(Pane::Log);
         return html! {
-            <div class={classes!("beside-ring", covers.then_some("covered"))}>
+            <div class={classes!("beside-ring", covers.then_some("covered"), has_members.then_some("has-members"))}>
                 { for tally.map(tally::tally) }
-                <ContextProvider<Scale> context={screen.change.scale().unwrap_or_default()}>
+                <ContextProvider<Scale> context={scale}>
                     <ContextProvider<Option<Stretch>> context={stretch}>{ lower(screen) }</ContextProvider<Option<Stretch>>>
                 </ContextProvider<Scale>>
                 { pictures::board(screen).filter(|_| !has_form) }

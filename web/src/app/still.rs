@@ -18,8 +18,7 @@ use crate::panels::changed_rules::{NOT_RAFT, variant_of};
 use crate::panels::parts::clock;
 use crate::pictures::clients::behind_note;
 use crate::pictures::diagram;
-use crate::pictures::log::LogGrid;
-use crate::pictures::log::strip;
+use crate::pictures::log::{self, LogGrid};
 use crate::pictures::registry::{Picture, Pictures, Room};
 use crate::pictures::ring::Stage;
 use crate::state::controller::{PictureInput, Pictures as _};
@@ -213,9 +212,11 @@ impl Still {
     /// The logs; nothing while they are empty.
     pub fn log(&self, width: f64) -> Option<String> {
         let end = end_of(&self.view);
-        let window = strip::window(&self.view, width, end);
+        let window = log::window(&self.view, width);
         let scope = Scope::of_log(window.first, window.count);
-        let view = Rc::new(self.model.player().view(&scope));
+        let mut view = self.model.player().view(&scope);
+        self.model.player().describe_entries(&mut view);
+        let view = Rc::new(view);
         let (lit, on, on_scroll) = (self.lit.clone(), Callback::noop(), Callback::noop());
         let part = html! {
             <LogGrid {view} selected={None} {lit} menus=true {on} first={window.first} count={window.count} follow=true {on_scroll} />

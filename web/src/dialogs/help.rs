@@ -120,8 +120,8 @@ const OTHERS: [Row; 8] = [
         "how many votes it has received, and how many it needs",
     ),
     (
-        "Rings in an entry",
-        "a new set of members; two rings while the old and the new set decide together",
+        "Words above a column",
+        "the operation of its entries. Where the logs differ, each entry names its own",
     ),
     ("Hatched block", "a snapshot that stands for these entries"),
     (

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use quorumscope_core::history::{Cue, Player};
 use quorumscope_core::time::{Duration, Time};
-use quorumscope_core::view::{Recovery, View};
+use quorumscope_core::view::{Recovery, View, change};
 use quorumscope_core::zab::Phase;
 use yew::prelude::*;
 
@@ -21,7 +21,8 @@ pub(crate) fn strip(player: &Player, view: &View, steps: &[Cue], go: Callback<Ti
         || broadcast.is_some_and(|stage| view.time.since(stage.begun) > AFTERGLOW);
     let whole = player.whole_recovery().filter(|_| recovery.is_some());
     let targets = Recovery::PHASES.map(|phase| target(whole?, phase, steps));
-    html! { <Strip recovery={recovery.cloned()} steps={steps.len()} {is_quiet} {targets} {go} /> }
+    let is_idle = change::of(view).is_some_and(|step| step.is_step && !step.is_about_recovery);
+    html! { <Strip recovery={recovery.cloned()} steps={steps.len()} {is_quiet} {is_idle} {targets} {go} /> }
 }
 
 /// Where a click on a phase goes.
@@ -42,6 +43,8 @@ struct StripProps {
     recovery: Option<Arc<Recovery>>,
     /// Whether the broadcast has long been running.
     is_quiet: bool,
+    /// Whether a step rests that is about something else.
+    is_idle: bool,
     targets: [Option<Time>; 4],
     /// The number of steps, on which `go` may depend.
     steps: usize,
@@ -52,7 +55,8 @@ struct StripProps {
 impl PartialEq for StripProps {
     fn eq(&self, other: &Self) -> bool {
         (&self.recovery, self.is_quiet) == (&other.recovery, other.is_quiet)
-            && (self.targets, self.steps) == (other.targets, other.steps)
+            && (self.targets, self.steps, self.is_idle)
+                == (other.targets, other.steps, other.is_idle)
     }
 }
 
@@ -80,7 +84,7 @@ fn Strip(props: &StripProps) -> Html {
         }
     };
     html! {
-        <div class={classes!("phase-strip", props.is_quiet.then_some("quiet"))} role="group" aria-label="Phases of Zab">
+        <div class={classes!("phase-strip", props.is_quiet.then_some("quiet"), props.is_idle.then_some("idle"))} role="group" aria-label="Phases of Zab">
             { for Recovery::PHASES.into_iter().enumerate().map(item) }
         </div>
     }

@@ -5,6 +5,7 @@ use std::f64::consts::TAU;
 use quorumscope_core::ids::ServerId;
 use quorumscope_core::view::form::{Arcs, Stop};
 
+use super::floor::Floor;
 use super::form::shapes::{LINE, Pen, way, width};
 use super::ring::term_class;
 use crate::input::intent::Target;
@@ -60,7 +61,7 @@ fn paint(server: ServerId) -> (&'static str, &'static str) {
 fn label(
     pen: &mut Pen<'_>,
     circle: Circle,
-    taken: &mut Vec<Area>,
+    floor: &mut Floor,
     (number, out): (u16, f64),
     style: (&str, &str),
     text: &str,
@@ -75,11 +76,10 @@ fn label(
             LINE - 2.0,
         )
     };
-    let mut places = (0..if out < 0.0 { 6 } else { 4 })
+    let places = (0..if out < 0.0 { 6 } else { 4 })
         .map(f64::from)
         .map(|step| area(step).within(pen.size));
-    if let Some(free) = places.find(|area| taken.iter().all(|other| area.overlap(*other) <= 0.0)) {
-        taken.push(free);
+    if let Some(free) = floor.claim(places) {
         pen.text(style.0, style.1, free.centre(), text, circle.radius);
         return true;
     }
@@ -124,10 +124,10 @@ fn ranges(pen: &mut Pen<'_>, circle: Circle, [arcs, before]: &[Arcs; 2]) {
 }
 
 /// The fingers and the hops of a lookup. Returns the places that words must keep clear of.
-fn lookup(pen: &mut Pen<'_>, circle: Circle, arcs: &Arcs) -> Vec<Area> {
-    let mut taken = Vec::new();
+fn lookup(pen: &mut Pen<'_>, circle: Circle, arcs: &Arcs) -> Floor {
+    let mut floor = Floor::new(pen.size);
     let Some((&first, asked)) = arcs.path.split_first() else {
-        return taken;
+        return floor;
     };
     for finger in &arcs.fingers {
         pen.path(
@@ -140,7 +140,7 @@ fn lookup(pen: &mut Pen<'_>, circle: Circle, arcs: &Arcs) -> Vec<Area> {
         let (curve, control, middle) = circle.hop(from, to);
         pen.path(kind, colour, curve);
         pen.tip(colour, control, circle.at(to, -9.0));
-        taken.push(Area::around(middle, 20.0, 20.0));
+        floor.take(Area::around(middle, 20.0, 20.0));
         middle
     };
     let named = asked.windows(2).map(|pair| (pair[0], pair[1]));
@@ -160,7 +160,7 @@ fn lookup(pen: &mut Pen<'_>, circle: Circle, arcs: &Arcs) -> Vec<Area> {
             20.0,
         );
     }
-    taken
+    floor
 }
 
 /// What the two kinds of arrow mean, in one line from `at` on.
@@ -208,7 +208,7 @@ fn nodes(
     pen: &mut Pen<'_>,
     circle: Circle,
     [arcs, before]: &[Arcs; 2],
-    taken: &mut Vec<Area>,
+    floor: &mut Floor,
     wide: f64,
 ) {
     let is_visited = |node: &&Stop| arcs.path.contains(&node.at) || arcs.owner == Some(node.at);
@@ -268,7 +268,7 @@ fn nodes(
                     "tone-bad"
                 },
             );
-            label(pen, circle, taken, (node.at, 13.0), style, text.trim_end());
+            label(pen, circle, floor, (node.at, 13.0), style, text.trim_end());
         }
         pen.button(first, Target::Server(node.server));
     }
@@ -293,8 +293,8 @@ pub(super) fn draw(pen: &mut Pen<'_>, both @ [arcs, before]: &[Arcs; 2]) -> &'st
         radius,
     };
     ranges(pen, circle, both);
-    let mut taken = lookup(pen, circle, arcs);
-    nodes(pen, circle, both, &mut taken, wide);
+    let mut floor = lookup(pen, circle, arcs);
+    nodes(pen, circle, both, &mut floor, wide);
     for key in &arcs.keys {
         let former = before
             .keys
@@ -326,7 +326,7 @@ pub(super) fn draw(pen: &mut Pen<'_>, both @ [arcs, before]: &[Arcs; 2]) -> &'st
             && label(
                 pen,
                 circle,
-                &mut taken,
+                &mut floor,
                 (key.at, 13.0),
                 (kind, colour),
                 &text,
@@ -335,7 +335,7 @@ pub(super) fn draw(pen: &mut Pen<'_>, both @ [arcs, before]: &[Arcs; 2]) -> &'st
             label(
                 pen,
                 circle,
-                &mut taken,
+                &mut floor,
                 (key.at, -17.0),
                 (kind, colour),
                 &text,

@@ -10,6 +10,7 @@ pub(crate) mod chart;
 pub(crate) mod clients;
 pub(crate) mod diagram;
 mod disk;
+mod floor;
 mod flow_and_overlap;
 pub(crate) mod form;
 mod history;

@@ -8,19 +8,23 @@ use crate::svg::pen::css;
 
 pub(crate) fn tally(tally: &Tally) -> Html {
     let longest = tally.rows.iter().map(|row| row.chips.len()).max();
-    let columns = longest.max(tally.majority).unwrap_or(0).max(3);
+    let columns = longest.unwrap_or(0).max(tally.places).max(3);
     let subject = match tally.kind {
         TallyKind::Votes => "votes",
         TallyKind::Members => "members",
+    };
+    let places = match tally.kind {
+        TallyKind::Votes => tally.places,
+        TallyKind::Members => 0,
     };
     let style = format!("--columns:{columns};--rows:{}", tally.rows.len());
     html! {
         <section class="tally" data-tally={subject} aria-label={tally.title.clone()} ~style={css(style)}>
             <h2>{ &tally.title }</h2>
             <div class="tally-rows">
-                { for tally.rows.iter().map(|own| row(own, tally.majority)) }
+                { for tally.rows.iter().map(|own| row(own, places)) }
                 if let Some(majority) = tally.majority {
-                    <p class="tally-majority" ~style={css(format!("--majority:{majority}"))}><span>{ format!("majority: {majority}") }</span></p>
+                    <p class="tally-majority" ~style={css(format!("--majority:{majority}"))}><span>{ format!("a majority: {majority} of {places}") }</span></p>
                 }
             </div>
             if !tally.note.is_empty() {
@@ -30,9 +34,8 @@ pub(crate) fn tally(tally: &Tally) -> Html {
     }
 }
 
-fn row(row: &TallyRow, majority: Option<usize>) -> Html {
-    let missing =
-        (row.chips.len()..majority.unwrap_or(0)).map(|_| html! { <span class="missing"></span> });
+fn row(row: &TallyRow, places: usize) -> Html {
+    let missing = (row.chips.len()..places).map(|_| html! { <span class="missing"></span> });
     html! { <p class="tally-row"><b>{ &row.name }{ " " }</b>{ for row.chips.iter().map(chip) }{ for missing }</p> }
 }
 

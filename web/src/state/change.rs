@@ -3,28 +3,45 @@
 use std::sync::Arc;
 
 use quorumscope_core::history::{Cue, Player, Position};
+use quorumscope_core::ids::ClientId;
 use quorumscope_core::time::{Duration, Time};
-use quorumscope_core::view::change::{Change, Subject};
-use quorumscope_core::view::{PathView, Scope, View};
+use quorumscope_core::view::change::{self, Change, Subject};
+use quorumscope_core::view::logs::{Holding, holding};
+use quorumscope_core::view::{EntryKind, PathView, Scope, View};
 
 use super::log_window::end_of;
 use super::model::Model;
 
 /// At how many steps of a lecture the logs are measured.
 const MAX_MEASURED: usize = 24;
+/// How many places at the beginning of the logs are measured. A slide shows no more of them at once.
+const PLACES: usize = 16;
 
 /// The part of the run whose change is shown.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) enum Stretch {
-    /// A step that rests, from its start to its end.
-    Step(Position, Position, Subject),
-    /// The first step of a lecture, which ends here.
-    Opening(Position),
+    /// A step that rests. The first one of a lecture has no start, and only sets the scene.
+    Step {
+        start: Option<Position>,
+        end: Position,
+        subject: Subject,
+        clients: Vec<ClientId>,
+    },
     /// The instants of the path of a row of the story.
     Row(Vec<Time>),
 }
 
 impl Stretch {
+    /// The stretch of a step that rests at `end`.
+    pub(crate) fn of_step(step: &Cue, start: Option<Position>, end: Position) -> Self {
+        Self::Step {
+            start,
+            end,
+            subject: step.subject,
+            clients: step.clients(),
+        }
+    }
+
     /// The stretch of a row's path, once the run has passed it.
     pub(crate) fn of_row(path: &PathView, now: Time) -> Option<Self> {
         let times: Vec<_> = path.steps.iter().map(|step| step.time).collect();
@@ -33,10 +50,20 @@ impl Stretch {
 
     fn change(&self, player: &Player) -> Option<Change> {
         match *self {
-            Self::Step(from, to, subject) => Some(player.change(from, to, subject)),
-            Self::Opening(to) => {
-                let from = position_at(player, Time::ZERO).min(to);
-                Some(player.change(from, to, Subject::Scene))
+            Self::Step {
+                start,
+                end,
+                subject,
+                ref clients,
+            } => {
+                let subject = match subject {
+                    Subject::Awaited | Subject::Situation if start.is_none() => Subject::Scene,
+                    _ => subject,
+                };
+                let start = start.unwrap_or_else(|| position_at(player, Time::ZERO).min(end));
+                let mut change = player.change(start, end, subject);
+                change.clients.extend(clients);
+                Some(change)
             }
             // The ring shows the row's messages already, as the numbered arrows of its path.
             Self::Row(ref times) => {
@@ -68,8 +95,31 @@ pub(crate) struct Scale {
     pub(crate) end: u64,
     /// How many keys the applied values name.
     pub(crate) keys: usize,
+    /// The most that each of the first places ever holds.
+    pub(crate) holdings: [Holding; PLACES],
+    /// The number of servers at the end.
+    pub(crate) servers: usize,
+    /// Whether a log ever has a change of members among those places.
+    pub(crate) reconfigures: bool,
     /// Whether Zab loses its first leader.
     pub(crate) recovers: bool,
+    /// Whether some step may show Zab's servers outside the broadcast.
+    pub(crate) elects: bool,
+}
+
+impl Scale {
+    /// Makes room for the logs at the player's instant, and returns their view.
+    fn widen(&mut self, player: &Player) -> View {
+        let mut view = player.view(&Scope::of_log(1, PLACES as u64));
+        player.describe_entries(&mut view);
+        self.end = self.end.max(end_of(&view));
+        for (index, most) in (1..).zip(&mut self.holdings) {
+            *most = holding(&view, index).max(*most);
+        }
+        let mut entries = view.servers.iter().flat_map(|server| &server.log);
+        self.reconfigures |= entries.any(|entry| entry.kind == EntryKind::Configuration);
+        view
+    }
 }
 
 /// The number of a run, and that of its branch.
@@ -103,21 +153,22 @@ impl Source {
             return;
         }
         let mut walker = model.player().clone();
-        let mut longest = 0;
+        let mut scale = Scale {
+            elects: steps.is_empty(),
+            ..Scale::default()
+        };
         // A repair may shorten the logs, but a long lecture has more entries than any scale shows.
         for step in steps.iter().take(MAX_MEASURED) {
             walker.go_to(step.at);
-            longest = longest.max(end_of(&walker.view(&Scope::of_log(1, 0))));
+            scale.elects |= change::recovers(&scale.widen(&walker));
         }
         walker.go_live();
-        let mut view = walker.view(&Scope::of_log(1, 0));
+        let mut view = scale.widen(&walker);
         walker.add_grid(&mut view, None);
-        let scale = Scale {
-            end: longest.max(end_of(&view)),
-            keys: view.labels.applied_keys(),
-            recovers: (walker.recovery())
-                .is_some_and(|latest| latest.epoch.is_none_or(|epoch| epoch.number() > 1)),
-        };
+        scale.keys = view.labels.applied_keys();
+        scale.servers = view.servers.len();
+        scale.recovers = (walker.recovery())
+            .is_some_and(|latest| latest.epoch.is_none_or(|epoch| epoch.number() > 1));
         self.scale = Some((branch, scale));
     }
 

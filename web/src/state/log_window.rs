@@ -36,11 +36,6 @@ impl LogWindow {
         self.first + self.count - 1
     }
 
-    /// Whether an index is shown.
-    pub(crate) fn shows(&self, index: u64) -> bool {
-        (self.first..=self.last()).contains(&index)
-    }
-
     /// The furthest that a window of `count` goes over a log that ends at `end`: one column is
     /// left free behind it, for the arrow that points at the next entry.
     pub(crate) fn furthest(count: u64, end: u64) -> u64 {
@@ -131,7 +126,7 @@ mod tests {
         assert_eq!(window.showing(45, 100), window);
         assert_eq!(window.showing(39, 100).first, 39);
         assert_eq!(window.showing(50, 100).first, 41);
-        assert!(window.showing(50, 100).shows(50));
+        assert_eq!(window.showing(50, 100).last(), 50);
     }
 
     #[test]

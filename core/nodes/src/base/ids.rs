@@ -222,6 +222,14 @@ impl Endpoint {
         }
     }
 
+    /// The client, if this end is one.
+    pub const fn client(self) -> Option<ClientId> {
+        match self {
+            Self::Server(_) => None,
+            Self::Client(client) => Some(client),
+        }
+    }
+
     /// The one at a place in the list of all servers, S1 first, and then all clients, A first.
     pub fn at(place: usize, servers: u16) -> Self {
         let client = place.checked_sub(servers.into());

@@ -107,7 +107,12 @@ impl Player {
         view
     }
 
-    /// Adds all that only the laboratory's grid draws to the view of this instant. If its logs begin at `pins_before`,
+    /// Adds to the view of this instant what tells its entries apart: their values, and their clients.
+    pub fn describe_entries(&self, view: &mut View) {
+        crate::view::logs::grid::add_cells(view, self.world());
+    }
+
+    /// Adds that, and all that only the laboratory's grid draws, to the view of this instant. If its logs begin at `pins_before`,
     /// an earlier difference between them stays in sight.
     pub fn add_grid(&self, view: &mut View, pins_before: Option<u64>) {
         crate::view::logs::grid::add(view, self.world(), pins_before);

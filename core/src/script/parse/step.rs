@@ -10,7 +10,7 @@ use super::shell::{builtin, is_set_of_znode};
 use crate::machine::Protocol;
 use crate::script::ast::command::Command;
 use crate::script::ast::setting::Setting;
-use crate::script::ast::{Choice, Step};
+use crate::script::ast::{Choice, NamedSubject, Step};
 use crate::script::deck::{Slide, SlideEdit};
 use crate::script::limits::{FORMAT_VERSION, MAX_CHOICES, MAX_SERVERS, MAX_STEPS, MAX_TIME};
 use crate::sim::Given;
@@ -144,6 +144,9 @@ pub(in crate::script) fn step(c: &mut Cursor<'_>, earliest: Time) -> Parsed<Step
     if c.word("title") {
         return c.text().map(Step::Title);
     }
+    if c.word("about") {
+        return subject(c).map(Step::About);
+    }
     if c.word("say") {
         return c.text().map(Step::Say);
     }
@@ -183,6 +186,14 @@ fn until(c: &mut Cursor<'_>) -> Parsed<Step> {
         None
     };
     Ok(Step::Until { condition, within })
+}
+
+fn subject(c: &mut Cursor<'_>) -> Parsed<NamedSubject> {
+    if let Some(subject) = c.one_of(&NamedSubject::WORDS) {
+        return Ok(subject);
+    }
+    c.need_word("client")?;
+    c.client().map(NamedSubject::Client)
 }
 
 /// The word is a step and a command: what follows decides.

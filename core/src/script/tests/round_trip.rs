@@ -553,7 +553,10 @@ impl Generator {
             },
             2 => Step::expecting(self.condition(false, 0)),
             3 => Step::Title(self.text()),
-            4 => Step::Say(self.text()),
+            4 => match NamedSubject::WORDS.get(self.below(12) as usize) {
+                Some((_, subject)) => Step::About(*subject),
+                None => Step::Say(self.text()),
+            },
             5 => Step::Pause(self.maybe(Self::text)),
             6 => {
                 let count = 2 + self.below(MAX_CHOICES as u64 - 1);

@@ -103,6 +103,8 @@ pub static FORMS: &[Form] = &[
 
     form(Lesson, "title TEXT", "Gives what follows a title.", "title \"The leader fails\""),
     form(Lesson, "say TEXT", "Says a sentence to the reader.", "say \"The leader is gone.\""),
+    form(Lesson, "about state|election|entries|discovery|synchronisation", "Names the subject of the next sentence, so that its step shows the right arrows.", "about election"),
+    form(Lesson, "about client CLIENT", "Makes that step show the client's latest request, answer or event.", "about client A"),
     form(Lesson, "pause [TEXT]", "Stops until the reader goes on; with a text, shows it on a card.", "pause \"Part two\""),
     form(Lesson, "ask TEXT choice TEXT if CONDITION choice TEXT if CONDITION …", "Asks the reader to predict; the choices whose condition comes true are right.", "ask \"Who will lead?\" choice \"S2\" if S2 leader choice \"nobody\" if no leader"),
     form(Lesson, "ask TEXT choice TEXT right|wrong choice TEXT right|wrong …", "Asks a question whose right choices you mark yourself.", "ask \"Why does S1 lead?\" choice \"Its timer ran out first\" right choice \"Its number is the lowest\" wrong"),

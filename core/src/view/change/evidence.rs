@@ -5,8 +5,9 @@
 
 use super::{Send, Stretch, facts_of, recovery, tally};
 use crate::gist::FactKind;
-use crate::ids::{EventId, MessageId};
+use crate::ids::{ClientId, EventId, MessageId};
 use crate::message_kinds::Purpose;
+use crate::script::NamedSubject;
 use crate::time::Time;
 use crate::view::View;
 use crate::view::causes::{Message, Moment, Trace, Trigger};
@@ -43,6 +44,21 @@ pub enum Subject {
     Entries,
     /// A phase of Zab's recovery.
     Phase(Phase),
+    /// The latest news of a client.
+    Client(ClientId),
+}
+
+impl From<NamedSubject> for Subject {
+    fn from(named: NamedSubject) -> Self {
+        match named {
+            NamedSubject::State => Self::Situation,
+            NamedSubject::Election => Self::Election,
+            NamedSubject::Entries => Self::Entries,
+            NamedSubject::Discovery => Self::Phase(Phase::Discovery),
+            NamedSubject::Synchronisation => Self::Phase(Phase::Synchronisation),
+            NamedSubject::Client(client) => Self::Client(client),
+        }
+    }
 }
 
 /// The end of an `until`.
@@ -145,6 +161,8 @@ pub(super) fn sends(
         Subject::Situation | Subject::Phase(_) => None,
         Subject::Event(event) => trace.moment_of(event),
         Subject::Election => stretch.latest(&OF_ELECTION),
+        Subject::Client(client) => (stretch.moments.clone())
+            .rfind(|at| trace.moments[*at].at == Some(client.into()) && is_news(trace, *at)),
         Subject::Entries => stretch.latest(&OF_ENTRIES),
     };
     let Some(moment) = moment else {

@@ -1,8 +1,12 @@
 //! What each log has gained and lost.
 
+use super::Stretch;
 use crate::ids::{ServerId, Zxid};
+use crate::raft::RaftFact;
+use crate::sim::{Fact, World};
 use crate::view::marks::Logs;
 use crate::view::{EntryKind, EntryView, ServerView};
+use crate::zab::ZabFact;
 
 /// The change of one server's log.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -25,6 +29,31 @@ pub struct Deleted {
     pub term: u64,
     pub zxid: Option<Zxid>,
     pub operation: String,
+}
+
+/// The servers whose copies a leader has counted when it committed an entry.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Majority {
+    /// The entry's place.
+    pub index: u64,
+    pub holders: Vec<ServerId>,
+}
+
+impl Majority {
+    /// That of the last commit in a stretch, which ends in `end`.
+    pub(super) fn of(stretch: &Stretch<'_>, end: &World) -> Option<Self> {
+        let (index, holders) = stretch.facts().rev().find_map(|fact| match fact {
+            Fact::Raft(RaftFact::Committed {
+                through, holders, ..
+            }) => Some((through.number(), holders)),
+            Fact::Zab(ZabFact::Committed { zxid, acks, .. }) if cfg!(feature = "zab") => {
+                Some((crate::view::zab::place_of(end, *zxid), acks))
+            }
+            _ => None,
+        })?;
+        let holders = holders.clone();
+        Some(Self { index, holders })
+    }
 }
 
 /// What tells an entry apart. Zab's places move when the end of an earlier epoch is truncated.

@@ -18,17 +18,19 @@ use std::sync::Arc;
 
 pub use self::evidence::Subject;
 pub(crate) use self::evidence::Wait;
-pub use self::logs::{Deleted, LogChange};
+pub use self::logs::{Deleted, LogChange, Majority};
 pub use self::sends::{Arrow, Cargo, Fate, Send};
 pub use self::tally::{Chip, ChipState, Tally, TallyKind, TallyRow};
 pub use self::turns::Turn;
 use super::causes::{Moment, Trace};
+use super::logs::{Holding, holding};
 use super::marks::Logs;
 use super::{Scope, ServerView, View, ViolationView};
 use crate::gist::FactKind;
-use crate::ids::ServerId;
+use crate::ids::{ClientId, Endpoint, ServerId};
 use crate::raft::{AppendRefusal, RaftFact, VoteRefusal};
 use crate::sim::{Fact, World};
+use crate::zab::Phase;
 
 /// How many places at the end of the logs are compared. No picture shows more.
 const PLACES: u64 = 64;
@@ -42,8 +44,14 @@ pub struct Change {
     pub sends: Vec<Send>,
     /// Whether the election timers are part of the evidence: nobody leads and no vote is cast, or a heartbeat is shown.
     pub is_about_timers: bool,
+    /// Whether Zab's phases and epochs are part of the evidence.
+    pub is_about_recovery: bool,
+    /// The clients that take part in a send, or that the step's sentence names.
+    pub clients: Vec<ClientId>,
     /// Only the logs that have changed.
     pub logs: Vec<LogChange>,
+    /// The last commit, if the step is about entries.
+    pub majority: Option<Majority>,
     pub turns: Vec<(ServerId, Turn)>,
     /// The links between servers that were cut, and work again.
     pub healed: Vec<(ServerId, ServerId)>,
@@ -121,9 +129,16 @@ impl Change {
         let is_about_timers = arrows().all(|arrow| arrow.fate != Fate::Arrived)
             && after.leader().is_none()
             || arrows().any(|arrow| arrow.cargo == Cargo::Heartbeat);
+        let ends = arrows().flat_map(|arrow| [arrow.from, arrow.to]);
+        let clients: Vec<_> = ends.filter_map(Endpoint::client).collect();
+        let is_about_entries = (arrows().next())
+            .is_some_and(|first| first.cargo == Cargo::Replication || !clients.is_empty());
+        let epochs = new_epochs(before, after);
         let rest = Self {
             is_step: true,
             is_about_timers,
+            is_about_recovery: !is_about_entries && recovers(after),
+            clients: clients.clone(),
             ..Self::default()
         };
         // A lecture's first step begins with the run, but the election that sets its scene is no news.
@@ -152,12 +167,22 @@ impl Change {
         } else {
             Vec::new()
         };
+        // Without the confirmations among the sends, only the commit of the newest write is part of the news.
+        let is_news = |majority: &Majority| {
+            let is_newest = after.servers.iter().all(|own| own.last <= majority.index);
+            sends.len() > 1 && clients.is_empty()
+                || is_newest && holding(after, majority.index) != Holding::Bookkeeping
+        };
+        let majority = Majority::of(&stretch, end).filter(is_news);
+        let shows_commit = is_about_entries || subject == Subject::Situation;
         Self {
+            is_about_recovery: rest.is_about_recovery || !is_about_entries && !epochs.is_empty(),
+            majority: majority.filter(|_| shows_commit),
             sends,
             logs,
             turns: after.servers.iter().filter_map(turn).collect(),
             healed,
-            epochs: new_epochs(before, after),
+            epochs,
             tally,
             ..rest
         }
@@ -165,10 +190,12 @@ impl Change {
 
     /// Only the marks in the logs that belong to a path, whose steps have made the changes `own`. The picture goes on playing.
     pub fn of_path(self, own: Vec<Self>) -> Option<Self> {
+        let majority = own.iter().find_map(|change| change.majority.clone());
         let own = own.into_iter().flat_map(|change| change.logs).collect();
         let logs = logs::of_path(self.logs, own);
         (!logs.is_empty()).then(|| Self {
             logs,
+            majority,
             ..Self::default()
         })
     }
@@ -197,10 +224,7 @@ fn ends_of_logs(world: &World) -> Logs<'_> {
     let servers = View::of(world, &Scope::of_log(1, 0)).servers;
     let end = servers.iter().map(|server| server.last).max().unwrap_or(0);
     let mut logs = Logs::of(world, (end.saturating_sub(PLACES) + 1, PLACES));
-    // A transaction of Zab gets the label of its request only in the grid.
-    if cfg!(feature = "zab") && world.settings().protocol.traits().zxids {
-        super::logs::grid::add(&mut logs.view, world, None);
-    }
+    super::logs::grid::add_cells(&mut logs.view, world);
     logs
 }
 
@@ -209,6 +233,13 @@ fn end_alike(view: &View) -> bool {
     let end = |server: &ServerView| (server.last, server.log.last().map(|entry| entry.term));
     let mut pairs = view.servers.windows(2);
     pairs.all(|pair| end(&pair[0]) == end(&pair[1]))
+}
+
+/// Whether a running server of Zab has not reached the broadcast.
+pub fn recovers(view: &View) -> bool {
+    let running = view.servers.iter().filter(|server| server.up);
+    let mut zabs = running.filter_map(|server| server.zab.as_ref());
+    zabs.any(|zab| zab.phase != Some(Phase::Broadcast))
 }
 
 fn new_epochs(before: &View, after: &View) -> Vec<(ServerId, [bool; 2])> {

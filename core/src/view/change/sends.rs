@@ -3,7 +3,7 @@
 use super::{facts_of, recovery};
 use crate::concern::Concern;
 use crate::gist::FactKind;
-use crate::ids::{Endpoint, ServerId, Zxid};
+use crate::ids::{Endpoint, MessageId, ServerId, Zxid};
 use crate::message_kinds::Purpose;
 use crate::raft::{self, CampaignFact, RaftFact, Role, StepDownReason, VoteRefusal};
 use crate::sentence::listed;
@@ -18,6 +18,14 @@ use crate::zookeeper::FrameKind;
 /// The most letters of a client's request or answer.
 const MAX_LETTERS: usize = 28;
 const VOTE_FOR_ME: &str = "vote for me";
+/// The words for each fate, in the order of the list. The ends of the messages follow them.
+const FATES: [(Fate, &str); 5] = [
+    (Fate::Arrived, ""),
+    (Fate::Unsent, "about to go"),
+    (Fate::OnItsWay, "on its way"),
+    (Fate::Blocked, "blocked on its way"),
+    (Fate::Lost, "lost on its way"),
+];
 
 /// The messages of a send, one for each pair of ends.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -28,6 +36,8 @@ pub struct Send {
 /// A message, and what has become of it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Arrow {
+    /// The last message that it stands for. A vote of Zab and a request that is not sent yet have none.
+    pub message: Option<MessageId>,
     pub from: Endpoint,
     pub to: Endpoint,
     pub cargo: Cargo,
@@ -86,6 +96,7 @@ impl Send {
         let stands = end.protocol.runs_raft() && candidate.has_role(ServerRole::Candidate);
         let others = candidate.configuration.voters.iter();
         let request = |voter: &ServerId| Arrow {
+            message: None,
             from: candidate.id.into(),
             to: (*voter).into(),
             cargo: Cargo::Other,
@@ -112,21 +123,18 @@ impl Send {
                 _ => format!("from {}", names(chosen.map(|arrow| arrow.from))),
             }
         };
-        let contents = distinct(self.arrows.iter().map(|arrow| &arrow.says)).into_iter();
-        let mut clauses: Vec<_> = contents
-            .map(|says| format!("“{says}” {}", ends(&|arrow| arrow.says == *says)))
-            .collect();
-        for (fate, words) in [
-            (Fate::Unsent, "about to be sent"),
-            (Fate::OnItsWay, "on its way"),
-            (Fate::Blocked, "blocked by a cut"),
-            (Fate::Lost, "lost"),
-        ] {
-            let has_fate = |arrow: &Arrow| arrow.fate == fate;
-            if self.arrows.iter().all(has_fate) {
-                clauses.push(words.to_owned());
-            } else if self.arrows.iter().any(has_fate) {
-                clauses.push(format!("{}: {words}", ends(&has_fate)));
+        let mut clauses = Vec::new();
+        for says in distinct(self.arrows.iter().map(|arrow| &arrow.says)) {
+            let fates = FATES.into_iter().filter(|(fate, _)| {
+                (self.arrows.iter()).any(|arrow| (&arrow.says, arrow.fate) == (says, *fate))
+            });
+            for (place, (fate, words)) in fates.enumerate() {
+                let ends = ends(&|arrow| (&arrow.says, arrow.fate) == (says, fate));
+                clauses.push(match (place, fate) {
+                    (0, Fate::Arrived) => format!("“{says}” {ends}"),
+                    (0, _) => format!("“{says}” {words} {ends}"),
+                    _ => format!("{words} {ends}"),
+                });
             }
         }
         clauses.join("; ")
@@ -152,6 +160,7 @@ impl Arrow {
         };
         let (cargo, says) = content(trace, first, message);
         Self {
+            message: Some(message.id),
             from: message.from,
             to: message.to,
             cargo,
@@ -163,6 +172,7 @@ impl Arrow {
     /// The arrow of a vote of Zab, from a voter to its candidate.
     pub(super) fn of_ballot(voter: Endpoint, vote: zab::Vote) -> Self {
         Self {
+            message: None,
             from: voter,
             to: vote.leader.into(),
             cargo: Cargo::Ballot,
@@ -277,5 +287,9 @@ fn carried(naming: Naming, messages: [&Message; 2]) -> Option<String> {
         _ => None,
     });
     let first = positions.next()?;
-    Some(naming.name_range(first, positions.next_back().unwrap_or(first)))
+    let range = naming.name_range(first, positions.next_back().unwrap_or(first));
+    Some(match naming {
+        Naming::Zxid => format!("proposal {range}"),
+        _ => range,
+    })
 }

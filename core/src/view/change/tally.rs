@@ -18,6 +18,8 @@ pub struct Tally {
     pub kind: TallyKind,
     pub title: String,
     pub rows: Vec<TallyRow>,
+    /// The number of chips that a row can have, so that the majority's line stays where it is.
+    pub places: usize,
     /// The number of chips that make a majority.
     pub majority: Option<usize>,
     pub note: String,
@@ -170,6 +172,7 @@ fn votes(title: String, rows: Vec<(ServerId, Vec<Chip>)>, after: &View) -> Optio
         kind: TallyKind::Votes,
         title,
         rows: rows.into_iter().map(row).collect(),
+        places: voters.len(),
         majority,
         note,
     })
@@ -244,6 +247,7 @@ fn members(before: &View, after: &View) -> Option<(Tally, bool)> {
         kind: TallyKind::Members,
         title: format!("Members, as known to {}", listed(&informed)),
         rows,
+        places: after.servers.len(),
         majority: None,
         note: String::new(),
     };

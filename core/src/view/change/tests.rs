@@ -84,7 +84,7 @@ fn the_logs_stay_when_they_decide_an_election() {
     let before = format!("{LED}; isolate S3; request S1; until S1 committed 2; crash S1; heal all");
     let (change, _) = change(&before, "timeout S3; wait 40ms");
     let expected = [
-        "“vote for me” to S1 and S2; to S1: lost",
+        "“vote for me” to S2; lost on its way to S1",
         "“no: your log lags” from S2 to S3",
     ];
     assert_eq!(sends(&change), expected);
@@ -124,7 +124,7 @@ fn a_candidate_asks_all_others_and_each_request_has_its_fate() {
     assert_eq!(receivers, ["S1", "S2", "S4", "S5"]);
     assert_eq!(
         send.words(),
-        "“vote for me” to 4 servers; to S1, S2 and S5: on its way; to S4: blocked by a cut"
+        "“vote for me” on its way to S1, S2 and S5; blocked on its way to S4"
     );
     assert!(change.is_about_timers);
 }
@@ -133,8 +133,8 @@ fn a_candidate_asks_all_others_and_each_request_has_its_fate() {
 fn two_new_candidates_ask_for_votes_before_their_disks_have_the_term() {
     let (change, _) = change("servers 3|wait 1ms", "timeout S1; timeout S3; wait 100us");
     let expected = [
-        "“vote for me” to S2 and S3; about to be sent",
-        "“vote for me” to S1 and S2; about to be sent",
+        "“vote for me” about to go to S2 and S3",
+        "“vote for me” about to go to S1 and S2",
     ];
     assert_eq!(sends(&change), expected);
 }
@@ -153,11 +153,13 @@ fn a_commit_shows_its_entry_and_then_the_confirmations() {
         "request S1; until S1 committed 2",
     );
     let expected = [
-        "“entry 2” to S2 and S3; to S3: lost",
+        "“entry 2” to S2; lost on its way to S3",
         "“stored” from S2 to S1",
     ];
     assert_eq!(sends(&change), expected);
     assert!(!change.is_about_timers);
+    let holders = [1, 2].map(ServerId::new).to_vec();
+    assert_eq!(change.majority, Some(Majority { index: 2, holders }));
 }
 
 #[test]
@@ -190,6 +192,16 @@ fn a_new_leader_of_zab_shows_the_epochs() {
     assert_eq!(sends(&change), ["“empty DIFF” from S2 to S1"]);
     let changed = [1, 2].map(|id| (ServerId::new(id), [true, true]));
     assert_eq!((&change.epochs[..], change.tally), (&changed[..], None));
+    assert!(change.is_about_recovery);
+}
+
+#[test]
+#[cfg(feature = "zab")]
+fn a_write_under_zab_is_not_about_the_recovery_before_it() {
+    let before = "protocol zab; servers 3|wait 1ms";
+    let (change, _) = change(before, "wait 1s; request S3; until S3 committed 1");
+    assert!(!change.epochs.is_empty() && !change.is_about_recovery);
+    assert_eq!(change.majority.map(|majority| majority.index), Some(1));
 }
 
 /// The oracle compares whole logs by what they hold, and knows nothing of places or terms.

@@ -1,4 +1,4 @@
-//! What the laboratory's grid shows besides the entries of a view. Only ZooKeeper's logs, under Raft or Zab, have a grid.
+//! What the picture of the logs shows besides the entries of a view.
 
 use std::collections::BTreeMap;
 
@@ -41,10 +41,20 @@ type Clients = BTreeMap<SessionId, ClientId>;
 /// See [`Player::add_grid`](crate::history::Player::add_grid).
 pub(crate) fn add(view: &mut View, world: &World, pins_before: Option<u64>) {
     let pinned = pins_before.and_then(|first| pin_difference(view, world, first));
+    add_cells(view, world);
+    let (grid, keys) = (&mut view.labels.grid, latest_keys(world));
+    grid.pinned = pinned;
+    grid.applied_keys = keys.len();
+    grid.applied_values = applied_values(world, &keys);
+}
+
+/// See [`Player::describe_entries`](crate::history::Player::describe_entries).
+pub(crate) fn add_cells(view: &mut View, world: &World) {
     let (clients, mut cells) = (world.clients_by_session(), Vec::new());
     for server in &mut view.servers {
         for entry in &mut server.log {
-            let logged = entry.zxid.and_then(|zxid| logged(world, server.id, zxid));
+            let zxid = entry.zxid.filter(|_| cfg!(feature = "zab"));
+            let logged = zxid.and_then(|zxid| logged(world, server.id, zxid));
             let cell = match logged {
                 Some(logged) => Cell::of_transaction(logged, &clients),
                 None => Cell::of_entry(world, server.id, entry.index, &clients),
@@ -61,13 +71,7 @@ pub(crate) fn add(view: &mut View, world: &World, pins_before: Option<u64>) {
             }
         }
     }
-    let keys = latest_keys(world);
-    view.labels.grid = Grid {
-        pinned,
-        cells,
-        applied_keys: keys.len(),
-        applied_values: applied_values(world, &keys),
-    };
+    view.labels.grid.cells = cells;
 }
 
 impl Cell {
@@ -128,6 +132,11 @@ impl Labels {
         let value = cell.and_then(|cell| Some(format!(" with {}", quoted(cell.data.as_ref()?))));
         let client = cell.and_then(|cell| Some(format!(" for {}", cell.client?)));
         value.into_iter().chain(client).collect()
+    }
+
+    /// The data that a server's entry writes for a client, in quotes.
+    pub fn entry_value(&self, server: ServerId, index: u64) -> Option<String> {
+        self.cell(server, index)?.data.as_ref().map(quoted)
     }
 
     /// Whether a server's entry only opens, moves or ends a session.

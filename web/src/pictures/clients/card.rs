@@ -373,7 +373,7 @@ pub(super) fn card(props: &Props, client: &CardView, card: &Card) -> Html {
                 }
                 if let Some((phase, tone)) = client.phase {
                     <g class={tone_class(tone)}>{ label("co-text co-phase", header - PADDING, 18.0, phase) }</g>
-                } else {
+                } else if !(props.scene.is_presented && is_session_safe(client)) {
                     { session(client.session, if is_etcd(&props.scene.cluster) { "lease" } else { "session" }, header, props.scene.is_presented) }
                 }
             </g>
@@ -479,6 +479,16 @@ fn connection(props: &Props, client: &CardView, length: f64) -> Option<Html> {
         classes!((!is_open).then_some("co-absent")),
         content,
     ))
+}
+
+/// Whether the leader has heard from a running client in time, so that its countdown is no news.
+fn is_session_safe(client: &CardView) -> bool {
+    let SessionStatus::Running(timer) = client.session else {
+        return false;
+    };
+    // A client pings after a third of its timeout.
+    client.status() == ClientStatus::Connected
+        && 2 * timer.remaining.as_micros() > timer.total.as_micros()
 }
 
 /// A bar that runs down until the leader hears from the client again.

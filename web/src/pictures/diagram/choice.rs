@@ -2,13 +2,14 @@
 
 use std::cmp::Reverse;
 
-use quorumscope_core::ids::Endpoint;
+use quorumscope_core::ids::{Endpoint, MessageId};
 use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::time::Duration;
 use quorumscope_core::view::{Arrow, Fate, Impact};
 
 use super::chart::{Chart, Line};
-use super::floor::{Area, Floor};
+use crate::pictures::floor::{Bounds, Floor};
+use crate::svg::geometry::Size;
 
 /// Like messages share a label if they are sent within this time.
 const TOGETHER: Duration = Duration::from_millis(20);
@@ -22,7 +23,7 @@ const DISTINCT: f64 = 18.0;
 /// Like messages from one sender, or to one receiver.
 pub(super) struct Fan {
     pub(super) arrows: Vec<(Arrow, Line)>,
-    pub(super) label: Option<Area>,
+    pub(super) label: Option<Bounds>,
 }
 
 /// How many pixels a message must be long to be drawn. A steeper one would only strike through the lanes' words.
@@ -60,7 +61,7 @@ impl Fan {
     }
 
     /// The area that its lines cover, with some room on both sides.
-    fn extent(&self) -> Area {
+    fn extent(&self) -> Bounds {
         let points = || self.arrows.iter().flat_map(|(_, line)| *line);
         let (left, top) = points().fold((f64::MAX, f64::MAX), |a, b| (a.0.min(b.0), a.1.min(b.1)));
         let (right, foot) = points().fold((left, top), |a, b| (a.0.max(b.0), a.1.max(b.1)));
@@ -68,7 +69,7 @@ impl Fan {
     }
 
     /// The places for its label: beside a line where it passes between two lanes, near the receiver first.
-    fn places(&self, chart: &Chart) -> Vec<Area> {
+    fn places(&self, chart: &Chart) -> Vec<Bounds> {
         let (wide, high) = chart.tag_size(self.arrows[0].0.label);
         let mut places = Vec::new();
         for (_, [(x1, y1), (x2, y2)]) in &self.arrows {
@@ -88,10 +89,15 @@ impl Fan {
 }
 
 /// The messages in sight that have decided something and are long enough, the greatest impact first.
-pub(super) fn candidates(chart: &Chart) -> Vec<Fan> {
+/// A step's `evidence` has the greatest.
+pub(super) fn candidates(chart: &Chart, evidence: &[MessageId]) -> Vec<Fan> {
     let mut fans: Vec<Fan> = Vec::new();
-    let is_news = |arrow: &&Arrow| arrow.impact.is_some() && arrow.ends > chart.start;
-    for arrow in chart.arrows().filter(is_news) {
+    let judged = |arrow: &Arrow| {
+        let impact = (evidence.contains(&arrow.id).then_some(Impact::Turn)).or(arrow.impact);
+        (impact.is_some() && arrow.ends > chart.start).then_some(Arrow { impact, ..*arrow })
+    };
+    for arrow in chart.arrows().filter_map(judged) {
+        let arrow = &arrow;
         let Some(line) = chart.line(arrow).filter(|line| line[1].0 > chart.scroll) else {
             continue;
         };
@@ -116,14 +122,17 @@ pub(super) fn candidates(chart: &Chart) -> Vec<Fan> {
 
 /// Keeps the fans that can be told apart, and places their labels among the other `words`.
 pub(super) fn choose(chart: &Chart, fans: &mut Vec<Fan>, words: &mut Floor) {
-    let mut lines = Floor::default();
+    let mut lines = Floor::new(Size {
+        width: 0.0,
+        height: 0.0,
+    });
     fans.retain_mut(|fan| {
         let is_distinct = fan.length(chart) >= DISTINCT;
         // A DIFF and a TRUNC leave together, and both matter.
         let is_repair =
             fan.impact() == Some(Impact::Turn) && matches!(fan.arrows[0].0.to, Endpoint::Server(_));
-        if is_distinct || is_repair || lines.is_free(fan.extent()) {
-            fan.label = words.claim(chart.sides(), fan.places(chart));
+        if is_distinct || is_repair || lines.is_clear(fan.extent()) {
+            fan.label = words.claim(fan.places(chart));
         }
         let is_drawn = is_distinct || fan.label.is_some();
         if is_drawn {

@@ -8,8 +8,8 @@ use yew::prelude::*;
 
 use super::chart::Chart;
 use super::choice::Fan;
-use super::floor::Floor;
 use crate::input::intent::Intent;
+use crate::pictures::floor::Floor;
 use crate::pictures::form::shapes::target;
 use crate::pictures::length;
 use crate::pictures::ring::{client_class, term_class};

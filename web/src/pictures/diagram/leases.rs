@@ -5,7 +5,7 @@ use quorumscope_core::view::{LeaseBar, LeaseKind, LeaseOutcome};
 use yew::prelude::*;
 
 use super::chart::Chart;
-use super::floor::Floor;
+use crate::pictures::floor::Floor;
 use crate::pictures::ring::{client_class, term_class};
 use crate::svg::lettering;
 use crate::svg::pen::{label, rect};

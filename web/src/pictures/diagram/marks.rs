@@ -9,7 +9,7 @@ use quorumscope_core::view::{Act, ActKind, Past, Rivalry};
 use yew::prelude::*;
 
 use super::chart::Chart;
-use super::floor::Floor;
+use crate::pictures::floor::Floor;
 use crate::svg::lettering;
 use crate::svg::number::num;
 use crate::svg::pen::{label, path, rect, title};
@@ -28,9 +28,7 @@ fn at_foot(chart: &Chart, floor: &mut Floor, x: f64, text: &str) -> Option<Html>
     let wide = lettering::width(text, 0.92 * chart.letters) + 4.0;
     let y = chart.edges().1 + 5.0;
     let areas = [x - wide / 2.0, x - 2.0].map(|left| [left, y, wide, chart.letters]);
-    let [left, ..] = floor
-        .claim(chart.sides(), areas)
-        .filter(|_| chart.has_scale)?;
+    let [left, ..] = floor.claim(areas).filter(|_| chart.has_scale)?;
     Some(label("", left + wide / 2.0, y + 0.6 * chart.letters, text))
 }
 
@@ -105,7 +103,7 @@ pub(super) fn acts(chart: &Chart, floor: &mut Floor) -> Html {
             let wide = lettering::width(text, 1.08 * chart.letters) + 8.0;
             let rows = chart.rows_of_acts();
             let areas = rows.flat_map(|y| [x, x - wide].map(|left| [left, y, wide, chart.letters]));
-            Some((text, floor.claim(chart.sides(), areas)?))
+            Some((text, floor.claim(areas)?))
         });
         let top = placed.map_or(chart.edges().0, |(_, [_, y, ..])| y);
         let words = placed.map(|(text, [left, y, ..])| {
@@ -159,7 +157,7 @@ pub(super) fn rivalries(chart: &Chart, floor: &mut Floor) -> Html {
                 ];
                 let rows = [middle - high / 2.0, foot + 1.0];
                 let areas = rows.map(|y| lefts.map(|left| [left, y, wide, high]));
-                Some(tag(floor.claim(chart.sides(), areas.concat())?, text))
+                Some(tag(floor.claim(areas.concat())?, text))
             });
         Some(html! {
             <g class="rivalry">{ title(&whole) }{ rect("frame", [left - 1.0, top, right - left + 2.0, foot - top], 5.0) }{ words }</g>
@@ -169,7 +167,7 @@ pub(super) fn rivalries(chart: &Chart, floor: &mut Floor) -> Html {
 }
 
 /// Words on a ground of their own, so that they can be read on top of the lanes.
-pub(super) fn tag(area: super::floor::Area, text: &str) -> Html {
+pub(super) fn tag(area: crate::pictures::floor::Bounds, text: &str) -> Html {
     let [left, top, wide, high] = area;
     html! { <g class="tag">{ rect("", area, 4.0) }{ label("", left + wide / 2.0, top + high / 2.0, text) }</g> }
 }
@@ -188,7 +186,7 @@ pub(super) fn commits(chart: &Chart, floor: &mut Floor, past: Option<&Past>) -> 
         let (wide, high) = chart.tag_size(&text);
         let leader = commit.leader.position();
         let rows = [leader + 1, leader].map(|lane| chart.top_of(lane) - high / 2.0);
-        let area = floor.claim(chart.sides(), rows.map(|y| [x + 3.0, y, wide, high]));
+        let area = floor.claim(rows.map(|y| [x + 3.0, y, wide, high]));
         let is_past = past.is_none_or(|past| past.holds(leader, commit.at));
         Some(html! {
             <g class={classes!("commit", "k-commit", (!is_past).then_some("faded"))} data-commit={commit.what.clone()}>

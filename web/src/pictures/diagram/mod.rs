@@ -6,7 +6,6 @@ mod axis;
 mod chart;
 mod choice;
 mod fit;
-mod floor;
 mod gestures;
 mod lanes;
 mod leases;
@@ -19,18 +18,18 @@ use std::rc::Rc;
 
 use quorumscope_core::ids::MessageId;
 use quorumscope_core::time::Time;
-use quorumscope_core::view::{About, Diagram};
+use quorumscope_core::view::{About, Diagram, View, change};
 use yew::prelude::*;
 
 use self::chart::{Chart, TOOLS};
 use self::choice::Fan;
-use self::floor::Floor;
 use self::gestures::{Grip, Hands, Pointing};
 use super::pointer_note;
 use super::ring::use_hover;
 use crate::browser::frames::millis;
 use crate::browser::picture;
 use crate::fixed::Fixed;
+use crate::pictures::floor::Floor;
 use crate::state::action::Action;
 use crate::state::diagram::FigureRun;
 use crate::state::diagram::Framing;
@@ -54,6 +53,18 @@ const TOOLS_WIDTH: f64 = 190.0;
 /// The beginning and the end of a lecture's step, to which the timeline fits itself.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Stretch(pub(crate) Time, pub(crate) Time);
+
+/// The messages that are the evidence of the step that rests. The timeline draws them before all others.
+#[derive(Clone, PartialEq, Eq, Default)]
+pub(crate) struct StepMessages(Vec<MessageId>);
+
+impl StepMessages {
+    pub(crate) fn of(view: &View) -> Self {
+        let sends = change::of(view).into_iter().flat_map(|step| &step.sends);
+        let arrows = sends.flat_map(|send| &send.arrows);
+        Self(arrows.filter_map(|arrow| arrow.message).collect())
+    }
+}
 
 /// See [`TimeDiagram`].
 #[derive(Properties, PartialEq)]
@@ -100,6 +111,7 @@ pub(crate) fn TimeDiagram(props: &TimeDiagramProps) -> Html {
     let shows_all = use_state_eq(|| false);
     let redraw = use_force_update();
     let lecture = use_context::<Option<Stretch>>().map(fit::Slide);
+    let evidence = use_context::<StepMessages>().unwrap_or_default();
     // What the lecturer has picked in one step would fade the messages of the next.
     let forget = asked.setter();
     use_effect_with(lecture, move |_| forget.set(None));
@@ -127,7 +139,7 @@ pub(crate) fn TimeDiagram(props: &TimeDiagramProps) -> Html {
         redraw,
         on: props.on.clone(),
     };
-    let (content, fans) = content(props, &hands, name, *shows_all);
+    let (content, fans) = content(props, &hands, name, *shows_all, &evidence);
     Rc::make_mut(&mut hands.chart).chosen = (!*shows_all).then(|| ids(&fans));
     let explained = pointing
         .shown()
@@ -194,9 +206,10 @@ fn content(
     hands: &Hands,
     name: Option<&str>,
     shows_all: bool,
+    evidence: &StepMessages,
 ) -> (Html, Vec<Fan>) {
     let (chart, past) = (&*hands.chart, hands.past());
-    let ((left, right), mut floor) = (chart.sides(), Floor::default());
+    let ((left, right), mut floor) = (chart.sides(), Floor::between(chart.sides()));
     floor.take(match name {
         Some(name) => [
             left - chart.head,
@@ -207,7 +220,7 @@ fn content(
         None => [right - TOOLS_WIDTH, 0.0, TOOLS_WIDTH, TOOLS],
     });
     floor.take([chart.axis.x(props.now) - 4.0, chart.edges().1, 8.0, 10.0]);
-    let mut fans = choice::candidates(chart);
+    let mut fans = choice::candidates(chart, &evidence.0);
     let lanes = lanes::lanes(chart, &mut floor, &fans, past);
     let leases = leases::bars(chart, &mut floor);
     let rivalries = marks::rivalries(chart, &mut floor);
@@ -240,7 +253,7 @@ fn content(
     let notice = notice.and_then(|text| {
         let (wide, high) = chart.tag_size(&text);
         let areas = chart.rows_of_acts().map(|y| [left, y, wide, high - 2.0]);
-        let [x, y, ..] = floor.claim((left, right), areas)?;
+        let [x, y, ..] = floor.claim(areas)?;
         Some(label("missing", x, y + high / 2.0, &text))
     });
     let html = html! {

@@ -8,41 +8,32 @@ use yew::prelude::*;
 
 use super::heads::{differs, refusal};
 use super::sheet::Sheet;
-use super::{LogGridProps, words};
+use super::{LogGridProps, marks, words};
 use crate::input::intent::Target;
 use crate::pictures::ring::apart::named;
 
 pub(super) fn caption(props: &LogGridProps, sheet: &Sheet) -> Html {
     let view = &*props.view;
+    let indices = || sheet.columns.iter().map(|column| column.index);
     let selected = match props.selected {
         Some(Target::Entry { index, .. }) => place(view, index),
         _ => None,
     };
     let text = selected
-        .or_else(|| change::of(view).map(|_| super::change::key(view, sheet)))
+        .or_else(|| change::of(view).map(|_| marks::key(view, sheet)))
         .or_else(|| has_returned(view))
         .or_else(|| was_committed(view, sheet).filter(|_| props.selected.is_none()))
         .or_else(|| deleted(view))
         .or_else(|| pointers(props))
-        .or_else(|| place(view, sheet.indices().find(|index| differs(view, *index))?))
+        .or_else(|| place(view, indices().find(|index| differs(view, *index))?))
         .or_else(|| {
-            let mut errors = sheet.indices().filter(|index| is_error(view, *index));
+            let mut errors = indices().filter(|index| is_error(view, *index));
             errors
                 .next()
                 .map(|_| html! { <><b>{ "Refused: " }</b>{ words::ERROR }</> })
         })
-        .unwrap_or_else(legend);
+        .unwrap_or_else(|| marks::key(view, sheet));
     html! { <p class="log-caption" tabindex="0">{ text }</p> }
-}
-
-fn legend() -> Html {
-    html! {
-        <>
-            <span><i></i>{ "in this log " }</span>
-            <span><i class="majority"></i>{ "stored on a majority " }</span>
-            <span><i class="committed"></i>{ "known to be committed" }</span>
-        </>
-    }
 }
 
 fn is_error(view: &View, index: u64) -> bool {

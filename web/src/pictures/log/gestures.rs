@@ -47,7 +47,7 @@ pub(crate) struct GridHands {
     /// The grid under them.
     pub(crate) props: LogGridProps,
     /// Its measures.
-    pub(super) sheet: Sheet,
+    pub(super) sheet: Rc<Sheet>,
     /// The entry that has the focus, or had it last.
     pub(crate) cursor: UseStateHandle<Option<(ServerId, u64)>>,
     /// What is being explained.
@@ -135,7 +135,7 @@ impl GridHands {
         if !self.sheet.shows(index) {
             let window = self.props.window().showing(index, self.props.end());
             // The gap closes only while the window does not follow the end.
-            let follow = window.follow && self.sheet.pinned.is_none();
+            let follow = window.follow && !self.sheet.has_pinned;
             self.scroll(LogWindow { follow, ..window });
         }
     }
@@ -268,7 +268,7 @@ impl GridHands {
 
     /// How wide a column is.
     fn column(&self) -> f64 {
-        self.sheet.column.max(1.0)
+        self.sheet.unit.max(1.0)
     }
 }
 

@@ -5,32 +5,29 @@
 //! frame in which only messages move costs one comparison.
 
 mod caption;
-mod change;
-mod epochs;
 mod gestures;
-mod grid;
 pub(crate) mod heads;
+mod losses;
+mod margin;
+mod marks;
 mod row;
 mod sheet;
 mod slots;
-pub(crate) mod strip;
 pub(crate) mod words;
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use quorumscope_core::ids::{Endpoint, ServerId};
 use quorumscope_core::view::change::of as change_of;
-use quorumscope_core::view::logs::{deletions, is_on_majority, overwritten, pinned, returned};
+use quorumscope_core::view::logs::{deletions, overwritten, pinned, returned};
 use quorumscope_core::view::{About, PeerView, ServerView, View};
-use quorumscope_core::zookeeper::Zxid;
 use web_sys::Element;
 use yew::prelude::*;
 
 use self::gestures::{GridHands, Grip, Pointing};
 use self::row::{LogRow, same_log};
-use self::sheet::Sheet;
+use self::sheet::{Room, Sheet};
 use self::words::{Hint, hint};
 use super::pointer_note;
 use super::ring::hover::use_hover;
@@ -39,8 +36,8 @@ use crate::input::intent::{Intent, Target};
 use crate::inspector::slots::has_slots;
 use crate::state::change::Scale;
 use crate::state::log_window::{LogWindow, end_of};
-use crate::svg::geometry::Size;
 use crate::svg::number::num;
+use crate::svg::pen::rect;
 use crate::svg::size::use_size;
 
 /// See [`LogGrid`].
@@ -163,62 +160,24 @@ fn is_member(server: &ServerView) -> bool {
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) struct Fitted;
 
-/// The measures of the picture, the servers that have a row, and the number of columns that fit.
-fn arrange(
-    props: &LogGridProps,
-    room: Size,
-    fitted: Option<Fitted>,
-    scale: Option<Scale>,
-) -> (Sheet, Vec<usize>, u64) {
-    let is_fitted = fitted.is_some();
-    let (view, window) = (&props.view, props.window());
-    let rows = if is_fitted {
-        (0..view.servers.len()).collect()
-    } else {
-        rows(view)
-    };
-    let ghosts = ghost_lines(view, &rows);
-    let strip = Sheet {
-        ghosts,
-        ..strip::sheet(room.width, rows.len(), window)
-    };
-    // The records of a small system differ from server to server, so they need their words.
-    let (sheet, count) = match (view.protocol.system(), is_fitted) {
-        (Some(_), true) if scale.is_some() => grid::sheet(view, room, window, ghosts, scale),
-        (None, true) => grid::sheet(view, room, window, ghosts, scale),
-        (None, false) if crate::FULL && view.protocol.traits().zxids => {
-            let (sheet, count) = strip::of_zab(view, room.width, rows.len(), window, props.end());
-            (Sheet { ghosts, ..sheet }, count)
-        }
-        (None, false) => (strip, strip::columns(room.width, props.end())),
-        (Some(_), true) => (
-            strip::squeezed(strip, rows.len(), room.height),
-            strip::wide_columns(room.width),
-        ),
-        (Some(_), false) => (strip, strip::worded_columns(room.width, props.end())),
-    };
-    (sheet, rows, count)
+/// The window of a still picture of this width.
+#[cfg(not(target_family = "wasm"))]
+pub(crate) fn window(view: &View, width: f64) -> LogWindow {
+    let window = LogWindow::default();
+    let sheet = Sheet::new(view, Room::Figure(width), view.servers.len(), window);
+    window.fitted(sheet.count, end_of(view))
 }
 
-/// How many of the servers at these positions have a line of deleted entries.
-fn ghost_lines(view: &View, rows: &[usize]) -> usize {
-    let servers = rows.iter().map(|position| &view.servers[*position]);
-    servers
-        .filter(|server| change::needs_line(view, server))
-        .count()
-}
-
-/// The top of the row that follows those of the servers at the positions `above`.
-fn top_after(view: &View, sheet: &Sheet, above: &[usize]) -> f64 {
-    let ghosts = ghost_lines(view, above);
-    Sheet { ghosts, ..*sheet }.height(above.len())
-}
-
-/// Under Zab: the zxids of the places that any log shown holds.
-fn zxids(view: &View) -> Option<BTreeMap<u64, Zxid>> {
-    let entries = view.servers.iter().flat_map(|server| &server.log);
-    let known = entries.filter_map(|entry| Some((entry.index, entry.zxid?)));
-    view.protocol.traits().zxids.then(|| known.collect())
+/// The window that a slide of this size asks for.
+#[cfg(test)]
+pub(crate) fn window_of_slide(
+    view: &View,
+    size: crate::svg::geometry::Size,
+    scale: Scale,
+) -> LogWindow {
+    let (room, window) = (Room::Slide(size, scale), LogWindow::default());
+    let sheet = Sheet::new(view, room, view.servers.len(), window);
+    window.fitted(sheet.count, end_of(view))
 }
 
 /// The grid.
@@ -231,15 +190,22 @@ pub(crate) fn LogGrid(props: &LogGridProps) -> Html {
     let pointing = use_hover(props.on.reform(|()| Intent::Hover(None)));
     let (window, end) = (props.window(), props.end());
     let fitted = use_context::<Fitted>().filter(|_| crate::FULL);
-    let room = size.unwrap_or(super::ring::UNSEEN);
+    let given = size.unwrap_or(super::ring::UNSEEN);
     let scale = use_context::<Scale>().filter(|_| crate::FULL);
-    let (sheet, rows, count) = arrange(props, room, fitted, scale);
-    let count = size.map_or(window.count, |_| count);
+    let (room, rows) = match (fitted, scale) {
+        (None, _) => (Room::Figure(given.width), rows(&props.view)),
+        (Some(_), scale) => (
+            scale.map_or(Room::Pane(given), |scale| Room::Slide(given, scale)),
+            (0..props.view.servers.len()).collect(),
+        ),
+    };
+    let sheet = Rc::new(Sheet::new(&props.view, room, rows.len(), window));
+    let count = size.map_or(window.count, |_| sheet.count);
     use_asking(window, window.fitted(count, end), &props.on_scroll);
     use_focus_at_last(&host, &grip);
     let hands = GridHands {
         props: props.clone(),
-        sheet,
+        sheet: sheet.clone(),
         cursor: cursor.clone(),
         pointing: pointing.clone(),
         grip,
@@ -250,19 +216,21 @@ pub(crate) fn LogGrid(props: &LogGridProps) -> Html {
         .and_then(|pointing| explain(pointing, props, &sheet, &rows))
         // Without a node in this place, what stands before it is drawn anew and loses the focus.
         .unwrap_or_default();
-    let overflows = fitted.is_some() && sheet.height(rows.len()) > room.height + 1.0;
+    let overflows = fitted.is_some() && sheet.height(rows.len()) > given.height + 1.0;
+    let key = || html! { <p class="log-caption">{ marks::key(&props.view, &sheet) }</p> };
+    let rests = change_of(&props.view).is_some_and(|change| change.is_step);
     html! {
         <div class={classes!("logs", overflows.then_some("overflows"))}>
             <div class="log-room" ref={host}>
                 { picture(props, &rows, &sheet, stop, &hands) }
                 { explained }
             </div>
-            if crate::FULL && scale.is_some() {
-                <p class="log-caption">{ change::key(&props.view, &sheet) }</p>
-            } else if sheet.is_grid() {
-                { caption::caption(props, &sheet) }
-            }
-            { scrollbar(&hands, window, end) }
+            { match room {
+                Room::Pane(_) if crate::FULL => html! { <>{ caption::caption(props, &sheet) }{ scrollbar(&hands, window, end) }</> },
+                // A figure has one line below its logs.
+                Room::Figure(_) if !rests => scrollbar(&hands, window, end),
+                _ => key(),
+            } }
         </div>
     }
 }
@@ -271,33 +239,32 @@ pub(crate) fn LogGrid(props: &LogGridProps) -> Html {
 fn picture(
     props: &LogGridProps,
     rows: &[usize],
-    sheet: &Sheet,
+    sheet: &Rc<Sheet>,
     stop: Option<(ServerId, u64)>,
     hands: &GridHands,
 ) -> Html {
-    let places = zxids(&props.view);
     let (width, height) = (num(sheet.width), num(sheet.height(rows.len())));
-    let label = if places.is_some() {
+    let label = if props.view.protocol.traits().zxids {
         "Transactions by server and zxid"
     } else if props.view.servers.iter().any(has_slots) {
         "Accepted values by server and slot"
     } else {
         "Log entries by server and index"
     };
-    let numbers = sheet.top - 1.5 * sheet.letters;
+    let numbers = sheet.top - 1.4 * sheet.letters;
+    let followed = props.followed.and_then(|index| sheet.column(index));
+    let followed = followed.map(|column| {
+        let height = sheet.height(rows.len()) - numbers;
+        let area = [column.left - 2.0, numbers, column.width + 4.0, height];
+        rect("followed", area, 6.0)
+    });
     let has_snapshot = props
         .view
         .servers
         .iter()
         .any(|server| server.snapshot.base > 0);
-    let (class, heads) = if sheet.is_grid() {
-        let heads = grid::heads(&props.view, sheet, places.as_ref());
-        ("log squares", heads)
-    } else {
-        ("log", strip::heads(sheet, rows.is_empty(), places.as_ref()))
-    };
     html! {
-        <svg {class} role="grid" aria-label={label} aria-rowcount={(rows.len() + 1).to_string()}
+        <svg class="log" role="grid" aria-label={label} aria-rowcount={(rows.len() + 1).to_string()}
             viewBox={format!("0 0 {width} {height}")} height={height.to_string()} font-size={num(sheet.letters).to_string()}
             onclick={hands.when(GridHands::clicked)}
             oncontextmenu={hands.when(GridHands::menu)}
@@ -318,11 +285,9 @@ fn picture(
                     </pattern>
                 </defs>
             }
-            if let Some((left, wide)) = props.followed.filter(|index| sheet.shows(*index)).and_then(|index| sheet.span(index, index)) {
-                <rect class="followed" x={num(left - 2.0).to_string()} y={num(numbers).to_string()} width={num(wide + 4.0).to_string()} height={num(sheet.height(rows.len()) - numbers).to_string()} rx="6" />
-            }
-            { heads }
-            { for rows.iter().enumerate().map(|(line, server)| row(props, top_after(&props.view, sheet, &rows[..line]), *server, sheet, stop)) }
+            { for followed }
+            { heads::heads(&props.view, sheet) }
+            { for rows.iter().enumerate().map(|(line, server)| row(props, sheet.height(line), *server, sheet, stop)) }
         </svg>
     }
 }
@@ -332,7 +297,7 @@ fn row(
     props: &LogGridProps,
     top: f64,
     position: usize,
-    sheet: &Sheet,
+    sheet: &Rc<Sheet>,
     stop: Option<(ServerId, u64)>,
 ) -> Html {
     let (view, server) = (&props.view, &props.view.servers[position]);
@@ -340,18 +305,10 @@ fn row(
         Some(Target::Entry { server: on, index }) if on == server.id => Some(index),
         _ => None,
     };
-    // A third kind of outline would compete with the marks of a change.
-    let shows_majority =
-        sheet.is_grid() && change_of(view).is_none() && view.protocol.system().is_none();
-    let open = (server.log.iter()).filter(|entry| shows_majority && !entry.committed);
-    let majority: Vec<_> = open
-        .filter(|entry| is_on_majority(view, server, entry))
-        .map(|entry| entry.index)
-        .collect();
     html! {
-        <LogRow key={server.id.number()} view={Rc::clone(view)} row={position} {top} sheet={*sheet}
+        <LogRow key={server.id.number()} view={Rc::clone(view)} row={position} {top} sheet={Rc::clone(sheet)}
             lit={lit_entries(&props.lit, server.id)} {selected} stop={stop.filter(|(at, _)| *at == server.id).map(|(_, index)| index)}
-            settled={quorumscope_core::view::logs::settled(view, server)} known={props.known(server.id)} {majority} />
+            known={props.known(server.id)} entries={marks::of_row(view, server, sheet)} />
     }
 }
 
@@ -369,7 +326,7 @@ fn explain(
     };
     let Hint { title, text } = hint(&props.view, &pointing.target, props.known(server))?;
     let place = rows.iter().position(|row| *row == server.position())?;
-    let top = top_after(&props.view, sheet, &rows[..place]);
+    let top = sheet.height(place);
     let upright = if pointing.below {
         format!("top:{}px", num(top + sheet.pitch + 2.0))
     } else {

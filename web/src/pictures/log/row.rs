@@ -5,18 +5,21 @@ use std::rc::Rc;
 use quorumscope_core::ids::ServerId;
 use quorumscope_core::view::Named;
 use quorumscope_core::view::change::of as change_of;
-use quorumscope_core::view::logs::{Deletion, deletions, overwritten};
+use quorumscope_core::view::logs::{Holding, deletions, is_bookkeeping, overwritten};
 use quorumscope_core::view::{EntryKind, EntryView, PeerView, ServerView, View};
 use quorumscope_core::zab::Pair;
 use yew::prelude::*;
 
-use super::sheet::{Layout, Sheet};
+use super::heads::{Operation, squeezed};
+use super::marks::{Mark, has_new_snapshot};
+use super::sheet::{Column, Room, SMALL, Sheet};
 use super::words::{name, on_snapshot};
-use super::{change, epochs, grid, slots, strip};
-use crate::inspector::slots::has_slots;
-use crate::pictures::ring::{tab_index, term_class};
+use super::{losses, margin, slots};
+use crate::inspector::slots::{ballot_and_value, has_slots};
+use crate::pictures::ring::{CROWN, tab_index, term_class};
 use crate::svg::lettering::{fitted, width};
 use crate::svg::number::num;
+use crate::svg::pen::{label, path, rect, translate};
 
 /// See [`LogRow`].
 #[derive(Properties, Clone)]
@@ -28,32 +31,28 @@ pub(super) struct LogRowProps {
     /// The top of the row.
     pub(super) top: f64,
     /// The measures of the picture.
-    pub(super) sheet: Sheet,
+    pub(super) sheet: Rc<Sheet>,
+    /// The entries that are shown, with their marks.
+    pub(super) entries: Vec<(u64, Vec<Mark>)>,
     /// The indices that something pointed at speaks of.
     pub(super) lit: Option<(u64, u64)>,
     /// The index that is selected.
     pub(super) selected: Option<u64>,
     /// The index at which the tab key stops.
     pub(super) stop: Option<u64>,
-    /// Of a server that is down: the last index that others know to be committed. It does not know
-    /// itself, until it is back.
-    pub(super) settled: u64,
     /// What a leader knows of this log, while that is of interest.
     pub(super) known: Option<(ServerId, PeerView)>,
-    /// The entries that a majority has stored, and that this server does not know to be committed.
-    pub(super) majority: Vec<u64>,
 }
 
 impl PartialEq for LogRowProps {
     fn eq(&self, other: &Self) -> bool {
-        (self.row, self.top, self.sheet) == (other.row, other.top, other.sheet)
+        (self.row, self.top, self.known) == (other.row, other.top, other.known)
             && (self.lit, self.selected, self.stop) == (other.lit, other.selected, other.stop)
-            && (self.settled, self.known) == (other.settled, other.known)
+            && (&self.entries, &self.sheet) == (&other.entries, &other.sheet)
             && deletions(&self.view) == deletions(&other.view)
             && self.view.labels.applied_values() == other.view.labels.applied_values()
             && overwritten(&self.view) == overwritten(&other.view)
             && change_of(&self.view) == change_of(&other.view)
-            && self.majority == other.majority
             && match (self.server(), other.server()) {
                 (Some(one), Some(other)) => same_log(one, other),
                 (one, other) => one.is_none() && other.is_none(),
@@ -72,8 +71,7 @@ pub(crate) fn same_log(one: &ServerView, other: &ServerView) -> bool {
     std::ptr::eq(one, other)
         || (one.id, one.up, one.last, one.leads())
             == (other.id, other.up, other.last, other.leads())
-            && (one.snapshot, epochs::of(one)) == (other.snapshot, epochs::of(other))
-            && one.configuration.index == other.configuration.index
+            && (one.snapshot, margin::epochs_of(one)) == (other.snapshot, margin::epochs_of(other))
             && one.configuration.part == other.configuration.part
             && one.log == other.log
 }
@@ -84,207 +82,216 @@ pub(super) fn LogRow(props: &LogRowProps) -> Html {
     let Some(server) = props.server() else {
         return Html::default();
     };
-    let sheet = &props.sheet;
-    let shown = server.log.iter();
-    let shown = shown.filter(|entry| sheet.shows(entry.index));
-    let cells = shown.map(|entry| {
-        if entry.committed || entry.index > props.settled {
-            return cell(server, entry, props);
-        }
-        let committed = true;
-        let entry = EntryView {
-            committed,
-            ..entry.clone()
-        };
-        cell(server, &entry, props)
+    let (view, sheet) = (&*props.view, &*props.sheet);
+    let cells = props.entries.iter().filter_map(|(index, marks)| {
+        let entry = server.log.iter().find(|entry| entry.index == *index)?;
+        let column = sheet.column(*index)?;
+        Some(cell(server, entry, marks, column, props))
     });
-    let (background, applied, has_room) = if sheet.is_grid() {
-        (
-            Some(grid::background(server, sheet)),
-            grid::applied(&props.view, server, sheet),
-            !grid::is_behind(server, sheet),
-        )
-    } else {
-        (None, None, true)
-    };
     // Only one remark stands behind a log.
-    let limit = if has_room { sheet.right } else { 0.0 };
-    let deletion_limit = if props.known.is_some() { 0.0 } else { limit };
-    // The change of a step shows the deleted entries themselves.
-    let has_frames = crate::FULL && change_of(&props.view).is_none();
+    let limit = match sheet.applied + sheet.epochs {
+        _ if is_behind(server, sheet) => 0.0,
+        0.0 => sheet.width,
+        _ => sheet.right,
+    };
+    let limit_of_losses = if props.known.is_some() { 0.0 } else { limit };
     let entries = if server.last == 1 { "entry" } else { "entries" };
     html! {
-        <g class={classes!("row", (!server.up).then_some("down"))} role="row" data-log={server.id.to_string()}
-            transform={format!("translate(0 {})", num(props.top))}>
+        <g class={classes!("row", (!server.up).then_some("down"))} role="row" data-log={server.id.to_string()} transform={translate(0.0, props.top)}>
             // Catches the pointer where there is no entry.
-            <rect class="ground" width={num(sheet.width).to_string()} height={num(sheet.cell).to_string()} />
+            { rect("ground", [0.0, 0.0, sheet.width, sheet.cell], 0.0) }
             <g class="head" role="rowheader" aria-label={format!("{}, {} {entries}", server.id, server.last)}>
-                <rect class="ground" x="0" width={num(sheet.head).to_string()} height={num(sheet.cell).to_string()} />
-                <text x={num(sheet.head - sheet.epochs - 0.8 * sheet.letters).to_string()} y={sheet.middle()} text-anchor="end">{ server.id.to_string() }</text>
+                { rect("ground", [0.0, 0.0, sheet.names, sheet.cell], 0.0) }
+                <text x={num(sheet.names - 0.5 * sheet.letters).to_string()} y={sheet.middle()} text-anchor="end">{ server.id.to_string() }</text>
             </g>
-            if crate::FULL {
-                { for epochs::discs(&props.view, server, sheet) }
-            }
-            { for background }
-            { snapshot(&props.view, server, sheet, props.stop) }
+            { background(server, sheet) }
+            { snapshot(view, server, sheet, props.stop) }
             <>{ for cells }</>
-            { for applied }
+            if crate::FULL {
+                { for margin::applied(view, server, sheet) }
+                { for margin::epochs(view, server, sheet) }
+            }
             <g class="marks" aria-hidden="true">
-                { joint_phases(&props.view, server, sheet) }
                 { on_its_way(server, sheet) }
-                { change::ghosts(&props.view, server, sheet) }
-                { for deletions(&props.view).iter().find(|deletion| has_frames && deletion.server == server.id).map(|deletion| deleted(deletion, server, sheet, deletion_limit)) }
+                { losses::draw(view, server, sheet, limit_of_losses) }
                 { for props.known.map(|(_, known)| pointers(known, server, sheet, limit)) }
             </g>
         </g>
     }
 }
 
-/// A frame round each place that was cleared, or a bar at the cut if the places are gone. Words follow if they end before `limit`.
-fn deleted(
-    &Deletion { kept, places, .. }: &Deletion,
-    server: &ServerView,
-    sheet: &Sheet,
-    limit: f64,
-) -> Html {
-    let words = match places {
-        0 => match server.entry(kept).and_then(|entry| entry.zxid) {
-            Some(zxid) => format!("cut back to {}", Pair(zxid)),
-            None => "log cut back".to_owned(),
-        },
-        1 => format!("old entry {} deleted", kept + 1),
-        _ => format!("old {}–{} deleted", kept + 1, kept + places),
-    };
-    let last = kept + places.max(1);
-    let cleared = sheet
-        .indices()
-        .filter(|index| (kept + 1..=last).contains(index));
-    let [wide, high] = [if places > 0 { sheet.entry } else { 0.0 }, sheet.cell].map(num);
-    let frames: Vec<_> = cleared
-        .map(|index| format!("M{} 0h{wide}v{high}h-{wide}z", num(sheet.left(index))))
-        .collect();
-    let left = sheet.left((server.last.max(last) + 1).max(sheet.tail()));
-    let has_room = left + width(&words, sheet.letters) <= limit;
-    html! {
-        <>
-            <path class="deleted" d={frames.concat()} />
-            if has_room && !frames.is_empty() {
-                <text class="overwritten" x={num(left).to_string()} y={sheet.middle()}>{ words }</text>
-            }
-        </>
-    }
+/// Whether the last columns all lie beyond a log that is not empty.
+fn is_behind(server: &ServerView, sheet: &Sheet) -> bool {
+    (1..sheet.tail).contains(&server.last)
 }
 
-/// An entry: its term's colour and number, and its operation.
-fn cell(server: &ServerView, entry: &EntryView, props: &LogRowProps) -> Html {
-    let sheet = &props.sheet;
-    let is_in = |range: Option<(u64, u64)>| {
-        range.is_some_and(|(from, to)| (from..=to).contains(&entry.index))
+/// What a row has besides its entries: a crown, empty places except on a slide, the gap, and the end of a log that is far behind.
+fn background(server: &ServerView, sheet: &Sheet) -> Html {
+    let is_behind = is_behind(server, sheet);
+    let empty = sheet.columns.iter().filter(|column| {
+        let is_covered = is_behind && column.index >= sheet.tail;
+        !matches!(sheet.room, Room::Slide(..))
+            && server.entry(column.index).is_none()
+            && !is_covered
+    });
+    let square = |column: &Column| {
+        let [left, wide, high] = [column.left, column.width, sheet.cell].map(num);
+        format!("M{left} 0h{wide}v{high}h-{wide}z")
     };
-    let replaced = grid::replaced(&props.view, server, entry);
-    let class = classes!(
-        "entry",
-        term_class(entry.term),
-        // The server's commit index stems from the write that this entry has replaced.
-        (entry.committed && replaced.is_none()).then_some("committed"),
-        (!entry.durable).then_some("volatile"),
-        grid::is_minor(&props.view, server, entry).then_some("minor"),
-        props.majority.contains(&entry.index).then_some("majority"),
-        (props.selected == Some(entry.index)).then_some("selected"),
-        is_in(props.lit).then_some("lit"),
-        change::class(&props.view, server, entry),
-    );
-    let mut label = match &replaced {
-        Some(old) => format!(
-            "{} entry {}, term {} {}, in place of the committed {old}",
-            server.id, entry.index, entry.term, entry.label
-        ),
-        None if has_slots(server) => slots::name(server, entry),
-        None => name(server.id, entry),
-    };
-    let (words, drawn) = match sheet.layout {
-        Layout::Strip => strip::words(&props.view, server, entry, sheet),
-        Layout::Cells if crate::FULL => grid::words(&props.view, server, entry, sheet),
-        _ => (bare_term(entry, sheet), String::new()),
-    };
-    // Speech input finds a cell by the words that are drawn on it.
-    if !label.contains(drawn.trim().trim_end_matches('…')) {
-        label.extend([", shown as ", drawn.trim()]);
-    }
-    let shape = outline(sheet.entry, sheet.cell, !entry.durable);
-    let frame = replaced.map(|_| html! { <path class="deleted" d={shape.clone()} /> });
+    let end =
+        (server.zab.as_ref()).map_or(server.last.to_string(), |zab| Pair(zab.logged).to_string());
+    let (tail, middle) = (sheet.left(sheet.tail), sheet.cell / 2.0);
+    let scale = sheet.letters / 28.0;
+    let crown = translate(0.45 * sheet.letters, middle + 45.0 * scale);
     html! {
-        <g key={entry.index} {class} role="gridcell"
-            transform={format!("translate({} 0)", num(sheet.left(entry.index)))}
-            tabindex={tab_index(props.stop == Some(entry.index))}
-            aria-label={label} data-kind={entry.kind.name()}
-            data-entry={format!("{}:{}", server.id, entry.index)}
-            data-term={entry.term.to_string()} data-committed={entry.committed.to_string()}>
-            <path class="cell" d={shape} />
-            { frame }
-            { words }
+        <g class="marks" aria-hidden="true">
+            { path("empty", empty.map(square).collect()) }
+            if server.leads() {
+                <path class="leads" d={CROWN} transform={format!("{crown}scale({scale:.2})")} />
+            }
+            if sheet.has_pinned {
+                { label("says", tail - 1.7 * sheet.letters, middle, "⋯") }
+            }
+            if is_behind {
+                { label("behind", tail, middle, &format!("this log ends at {end}")) }
+            }
         </g>
     }
 }
 
-/// A rounded box; a corner is missing of what is not yet on disk.
-fn outline(width: f64, height: f64, notched: bool) -> String {
-    let (w, h) = (width - 8.0, height - 8.0);
-    let corner = if notched {
-        format!("h{}l8 8v{}", num(w - 4.0), num(h - 4.0))
-    } else {
-        format!("h{}a4 4 0 0 1 4 4v{}", num(w), num(h))
+/// An entry: its term's colour and number, and its operation if the servers differ in it.
+fn cell(
+    server: &ServerView,
+    entry: &EntryView,
+    marks: &[Mark],
+    column: &Column,
+    props: &LogRowProps,
+) -> Html {
+    let (view, sheet) = (&*props.view, &*props.sheet);
+    let is_lit = (props.lit).is_some_and(|(from, to)| (from..=to).contains(&entry.index));
+    let class = classes!(
+        "entry",
+        term_class(entry.term),
+        marks.iter().map(|mark| mark.class()).collect::<Classes>(),
+        is_bookkeeping(view, server.id, entry).then_some("minor"),
+        (props.selected == Some(entry.index)).then_some("selected"),
+        is_lit.then_some("lit"),
+    );
+    // A server that is down does not know what the others have committed since.
+    let entry = &EntryView {
+        committed: entry.committed || marks.contains(&Mark::Committed),
+        ..entry.clone()
     };
-    format!(
-        "M4 0{corner}a4 4 0 0 1 -4 4h{}a4 4 0 0 1 -4 -4v{}a4 4 0 0 1 4 -4z",
-        num(-w),
-        num(-h)
-    )
+    let mut replaced = overwritten(view).iter();
+    let mut name = match replaced.find(|old| (old.server, old.index) == (server.id, entry.index)) {
+        Some(old) => format!(
+            "{} entry {}, term {} {}, in place of the committed {}",
+            server.id, entry.index, entry.term, entry.label, old.write
+        ),
+        None if has_slots(server) => slots::name(server, entry),
+        None => name(server.id, entry),
+    };
+    let is_counted = marks.contains(&Mark::Counted);
+    let room = column.width - 0.3 * sheet.letters;
+    let lines = words(view, server, entry, column, sheet, room);
+    // Speech input finds a cell by the words that are drawn on it.
+    let drawn = lines.join(" ");
+    let mut parts = lines.iter().flat_map(|line| line.split(" · "));
+    if !parts.all(|part| name.contains(part.trim_end_matches('…'))) {
+        name.extend([", shown as ", &drawn]);
+    }
+    let is_bare = column.head.holding != Holding::Several;
+    let size = sheet.letters * if is_bare { 1.0 } else { SMALL };
+    let line = |(place, text): (u32, &String)| {
+        let below = f64::from(place) - (lines.len() - 1) as f64 / 2.0;
+        let at = [column.width / 2.0, sheet.cell / 2.0 + 1.1 * size * below];
+        let gap = (place > 0).then_some(" ");
+        html! { <>{ gap }{ squeezed(classes!("term"), text, at, size, room) }</> }
+    };
+    html! {
+        <g key={entry.index} {class} role="gridcell" transform={translate(column.left, 0.0)}
+            tabindex={tab_index(props.stop == Some(entry.index))}
+            aria-label={name} data-kind={entry.kind.name()}
+            data-entry={format!("{}:{}", server.id, entry.index)}
+            data-term={entry.term.to_string()} data-committed={entry.committed.to_string()}>
+            { rect("cell", [0.0, 0.0, column.width, sheet.cell], 4.0) }
+            { for (0..).zip(&lines).map(line) }
+            { for is_counted.then(|| tick(column, sheet, is_bare)) }
+        </g>
+    }
 }
 
-/// The number of the term alone. A record of a small system has a colour and no number.
-pub(super) fn bare_term(entry: &EntryView, sheet: &Sheet) -> Html {
-    let has_term = !matches!(entry.kind, EntryKind::Record | EntryKind::Hole);
-    html! { <text class="term" x={num(sheet.entry / 2.0).to_string()} y={sheet.middle()} text-anchor="middle">{ has_term.then_some(entry.term) }</text> }
+/// The lines in a cell: its term or ballot, and as much of its operation as fits if the column's head has none.
+fn words(
+    view: &View,
+    server: &ServerView,
+    entry: &EntryView,
+    column: &Column,
+    sheet: &Sheet,
+    room: f64,
+) -> Vec<String> {
+    let size = SMALL * sheet.letters;
+    let term = match (entry.kind, ballot_and_value(view, server, entry.index)) {
+        (EntryKind::Hole, _) => return vec!["hole".to_owned()],
+        (EntryKind::Record, _) => None,
+        (_, Some((ballot, _))) if width(ballot, size) <= room => Some(ballot.to_owned()),
+        _ => Some(entry.term.to_string()),
+    };
+    if column.head.holding != Holding::Several {
+        return Vec::from_iter(term);
+    }
+    let operation = Operation::of(view, server.id, entry);
+    let most = ((sheet.cell / (1.1 * size)) as usize).clamp(1, 3);
+    let Some(term) = term else {
+        return operation.lines(room, size, most);
+    };
+    // Without the dot, `2 x = 2` would read as an equation.
+    let beside = format!("{term} · ");
+    let rest = operation.lines(room - width(&beside, size), size, 1);
+    match (operation.lines(room, size, 1), rest) {
+        (below, rest) if most > 1 && below != rest => [vec![term], below].concat(),
+        (_, rest) if !rest.is_empty() => vec![beside + &rest.concat()],
+        _ => vec![term],
+    }
 }
 
-/// A line between a term and the operation beside it. Without it, `2 x = 2` reads as an equation.
-pub(super) fn term_end(x: f64, sheet: &Sheet) -> Html {
-    html! { <path class="term-end" d={format!("M{} 0v{}", num(x), num(sheet.cell))} /> }
+/// The sign of a copy that the leader has counted. It takes the corner of a cell that has no room beside its words.
+fn tick(column: &Column, sheet: &Sheet, is_bare: bool) -> Html {
+    let letters = sheet.letters;
+    let at = if is_bare && column.width > 3.2 * letters {
+        translate(column.width - 0.75 * letters, sheet.cell / 2.0)
+    } else {
+        translate(column.width - 0.35 * letters, 0.35 * letters)
+    };
+    html! {
+        <g class="tick" transform={format!("{at}scale({:.2})", letters / 14.0)}>
+            <circle r="7" /><path d="M-3.2 0.2L-0.9 2.7L3.3 -2.7" />
+        </g>
+    }
 }
 
-/// The block that stands for the entries that a log no longer holds, and dots under those that it
-/// still does though the snapshot stands for them, too.
-fn snapshot(view: &View, server: &ServerView, sheet: &Sheet, stop: Option<u64>) -> Html {
+/// The block that stands for the entries that a log no longer holds.
+fn snapshot(view: &View, server: &ServerView, sheet: &Sheet, stop: Option<u64>) -> Option<Html> {
     let taken = server.snapshot;
-    let block = sheet.span(1, taken.base).filter(|_| taken.base > 0);
-    let block = block.map(|(left, wide)| {
-        let says = on_snapshot(server);
-        let edge = 0.5 * sheet.letters;
-        let room = wide - 2.0 * edge;
-        let drawn = if width(&says, sheet.letters) <= room { &says } else { "snapshot" };
-        let d = outline(wide, sheet.cell, false);
-        html! {
-            <g class={classes!("snapshot", term_class(taken.term), change::has_new_snapshot(view, server).then_some("added"))} role="gridcell"
-                transform={format!("translate({} 0)", num(left))} tabindex={tab_index(stop == Some(taken.base))}
-                aria-label={format!("{}, entries {says}", server.id)} data-snapshot={server.id.to_string()}
-                data-entry={format!("{}:{}", server.id, taken.base)} data-term={taken.term.to_string()}>
-                <path class="cell" d={d.clone()} />
-                <path class="hatch" {d} fill="url(#hatch)" />
-                <text x={num(edge).to_string()} y={sheet.middle()}>{ fitted(drawn, room, sheet.letters) }</text>
-            </g>
-        }
-    });
-    let kept = sheet.span(taken.base + 1, taken.index).map(|(left, wide)| {
-        let d = format!(
-            "M{} {}h{}",
-            num(left + 2.0),
-            num(sheet.cell + 2.0),
-            num(wide - 4.0)
-        );
-        html! { <path class="kept" {d} aria-hidden="true" /> }
-    });
-    html! { <>{ block }{ kept }</> }
+    let (left, wide) = sheet.span(1, taken.base)?;
+    let (says, edge) = (on_snapshot(server), 0.5 * sheet.letters);
+    let room = wide - 2.0 * edge;
+    let drawn = if width(&says, sheet.letters) <= room {
+        &says
+    } else {
+        "snapshot"
+    };
+    let area = [0.0, 0.0, wide, sheet.cell];
+    Some(html! {
+        <g class={classes!("snapshot", term_class(taken.term), has_new_snapshot(view, server).then_some("added"))} role="gridcell"
+            transform={translate(left, 0.0)} tabindex={tab_index(stop == Some(taken.base))}
+            aria-label={format!("{}, entries {says}", server.id)} data-snapshot={server.id.to_string()}
+            data-entry={format!("{}:{}", server.id, taken.base)} data-term={taken.term.to_string()}>
+            { rect("cell", area, 4.0) }
+            <g class="hatch" fill="url(#hatch)">{ rect("", area, 4.0) }</g>
+            <text x={num(edge).to_string()} y={sheet.middle()}>{ fitted(drawn, room, sheet.letters) }</text>
+        </g>
+    })
 }
 
 /// How much has come of the snapshot that a leader is sending.
@@ -303,61 +310,27 @@ fn on_its_way(server: &ServerView, sheet: &Sheet) -> Option<Html> {
     let written = fitted(&says, wide - 2.0 * edge, sheet.letters);
     Some(html! {
         <g class="partial" transform={format!("translate({} 0)", num(left))} data-percent={percent.to_string()} data-says={says}>
-            <path class="cell" d={outline(wide, sheet.cell, false)} />
+            { rect("cell", [0.0, 0.0, wide, sheet.cell], 4.0) }
             <rect class="come" width={num(come).to_string()} height={num(sheet.cell).to_string()} rx="4" />
             <text x={num(edge).to_string()} y={sheet.middle()}>{ written }</text>
         </g>
     })
 }
 
-/// A line above the entries over which this log's configuration is joint.
-fn joint_phases(view: &View, server: &ServerView, sheet: &Sheet) -> Html {
-    let window = sheet.window;
-    let shown = server.log.iter().filter(|entry| window.shows(entry.index));
-    let mut changes: Vec<_> = shown
-        .filter(|entry| entry.kind == EntryKind::Configuration)
-        .map(|entry| {
-            (
-                entry.index,
-                view.labels.joint(server.id, entry.index).is_some(),
-            )
-        })
-        .collect();
-    let now = &server.configuration;
-    if changes.is_empty() && now.index < window.first {
-        changes.push((window.first, now.outgoing.is_some()));
-    }
-    let end = server.last.min(window.last());
-    let ends = changes
-        .iter()
-        .skip(1)
-        .map(|(next, _)| next - 1)
-        .chain([end]);
-    let stretches = changes.iter().zip(ends);
-    let joint = stretches.filter(|((_, joint), _)| *joint);
-    let lines = joint.filter_map(|((first, _), last)| {
-        let (left, wide) = sheet.span(*first, last)?;
-        Some(html! { <rect class="phase" x={num(left).to_string()} y="-3" width={num(wide).to_string()} height="2" /> })
-    });
-    html! { <>{ for lines }</> }
-}
-
 /// What a leader knows of this log: a dot behind the last entry known to match, an arrow under the
 /// next one to be sent, and their names if those end before `limit`.
 fn pointers(known: PeerView, server: &ServerView, sheet: &Sheet, limit: f64) -> Html {
     let (matched, next) = (known.match_index, known.next_index);
-    let under = sheet.pointers;
+    let under = sheet.cell - 1.0;
     let dot =
         (sheet.shows(matched) || sheet.shows(matched + 1)).then(|| sheet.left(matched + 1) - 1.5);
-    let arrow = sheet
-        .shows(next)
-        .then(|| sheet.left(next) + sheet.entry / 2.0);
+    let arrow = (sheet.column(next)).map(|column| column.left + column.width / 2.0);
     let after = server.last.max(next) + 1;
     let says = match server.zab {
         Some(_) => format!("acknowledged {matched}, next {next}"),
         None => format!("matchIndex {matched}, nextIndex {next}"),
     };
-    let left = sheet.left(after.max(sheet.tail())) + 2.0;
+    let left = sheet.left(after.max(sheet.tail)) + 2.0;
     let fits = left + width(&says, sheet.letters) <= limit;
     html! {
         <>

@@ -8,7 +8,7 @@ use quorumscope_core::zab::Pair;
 
 use super::slots;
 use crate::input::intent::Target;
-use crate::inspector::slots::{ballot_and_value, has_slots};
+use crate::inspector::slots::has_slots;
 use crate::menus::offers;
 use crate::svg::lettering::{elide, fitted, width};
 
@@ -213,22 +213,6 @@ pub(crate) fn name(server: ServerId, entry: &EntryView) -> String {
         "{server} {place} {} {}{kind}, {state}",
         entry.term, entry.label
     )
-}
-
-/// What is drawn in an entry: its term or its ballot, and its operation. A record of a small system has no term, and
-/// the epoch of a transaction stands in the zxid above it.
-pub(super) fn term_and_operation<'a>(
-    view: &'a View,
-    server: &ServerView,
-    entry: &'a EntryView,
-) -> (String, &'a str) {
-    match (entry.kind, ballot_and_value(view, server, entry.index)) {
-        (EntryKind::Record, _) => (String::new(), &entry.label),
-        _ if entry.zxid.is_some() => (String::new(), &entry.label),
-        (EntryKind::Hole, _) => (String::new(), "hole"),
-        (_, Some((ballot, value))) => (ballot.to_owned(), value),
-        (_, None) => (entry.term.to_string(), &entry.label),
-    }
 }
 
 /// As much of an operation as fits. The name of its znode tells neighbouring entries apart, so the verb goes first.

@@ -1,6 +1,7 @@
 //! A client: its letter, what it asks, and how its session stands.
 
 use quorumscope_core::ids::ClientId;
+use quorumscope_core::view::change::Change;
 use quorumscope_core::view::{ClientStatus, ClientView, Judgement, Labels, OperationView};
 use yew::prelude::*;
 
@@ -98,6 +99,14 @@ impl Guest {
             trouble,
             name,
         }
+    }
+
+    /// Leaves out the caption in a step that is about somebody else.
+    pub(super) fn in_step(mut self, step: Option<&Change>) -> Self {
+        if step.is_some_and(|step| !step.clients.contains(&self.id)) && !self.paused {
+            self.below.clear();
+        }
+        self
     }
 }
 

@@ -31,10 +31,6 @@ pub(crate) fn explained(view: &View, subject: &Subject) -> Option<String> {
             "{id} has priority {} in elections. Servers with a lower one wait longer before they stand.",
             server(id)?.priority
         ),
-        Subject::Halves(id) => format!(
-            "The members are changing. A filled left half means that {id} votes in the old configuration, \
-             a filled right half that it votes in the new one."
-        ),
         Subject::Handover(id) => {
             format!("{id} hands leadership over to {}.", server(id)?.transfer?)
         }

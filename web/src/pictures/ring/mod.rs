@@ -14,6 +14,7 @@ mod change;
 mod client;
 mod commit;
 mod election;
+mod evidence;
 mod explain;
 mod file_server;
 pub(super) mod hover;
@@ -47,20 +48,21 @@ use quorumscope_core::view::{About, PathView, View};
 use yew::prelude::*;
 
 use self::client::{ClientNode, Guest};
-use self::geometry::{CAPTION, Homes, Layout, rotation};
+use self::geometry::{Area, CAPTION, Homes, Layout, rotation};
 use self::gestures::{Hands, Press};
 use self::legend::Legend;
 use self::link::Links;
 use self::marks::{Marks, Stops};
 use self::server::{Face, ServerNode};
 use self::subject::Subject;
+use super::floor::Floor;
 use crate::input::intent::{Intent, Target};
 use crate::menus::offers;
 use crate::svg::number::num;
 
 use crate::svg::size::{use_resizing, use_size};
 pub(crate) use apart::Groups;
-pub(crate) use change::LIST_LINES;
+pub(crate) use evidence::Evidence;
 pub(crate) use explain::thing as explained;
 use geometry::Size;
 pub(crate) use hover::{Hover, use_hover};
@@ -69,6 +71,8 @@ pub(crate) use motion::Ticker;
 pub(crate) use path::step_class;
 pub(crate) use scene::tone_class;
 pub(crate) use server::CROWN;
+#[cfg(all(test, not(target_family = "wasm")))]
+pub(crate) use signs::marks_in;
 pub(crate) use signs::{SIGNS, Sign};
 
 pub(crate) use pointed::focus;
@@ -96,9 +100,9 @@ pub(crate) struct StageProps {
     /// Whether the legend is shown.
     #[prop_or_default]
     pub legend: bool,
-    /// How many lines are kept free for the list of a step's sends, so that the servers stay in place between steps.
+    /// How many servers a lecture has at its end. Their places stay free, so that no server moves when one is added.
     #[prop_or_default]
-    pub list_lines: usize,
+    pub servers: usize,
     /// The path that is followed.
     #[prop_or_default]
     pub path: Option<Rc<PathView>>,
@@ -120,7 +124,7 @@ impl PartialEq for StageProps {
             playing,
             menus,
             legend,
-            list_lines,
+            servers,
             path,
             step,
             on,
@@ -128,7 +132,7 @@ impl PartialEq for StageProps {
         Rc::ptr_eq(view, &other.view)
             && (selected, lit, step, on) == (&other.selected, &other.lit, &other.step, &other.on)
             && (*playing, *menus, *legend) == (other.playing, other.menus, other.legend)
-            && *list_lines == other.list_lines
+            && *servers == other.servers
             && path.as_ref().map(Rc::as_ptr) == other.path.as_ref().map(Rc::as_ptr)
     }
 }
@@ -195,15 +199,16 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
     let scene = view.scene.as_ref().filter(|_| crate::FULL);
     let wishes = scene.map(|it| it.servers.iter().map(|it| it.place).collect::<Vec<_>>());
     let step = change::of_step(view);
-    // A figure keeps the room of its list, or the ring would grow under the pointer when the reader takes over.
-    let kept = use_mut_ref(|| 0);
-    let lines = (props.list_lines).max(step.map_or(*kept.borrow(), |_| LIST_LINES));
-    kept.replace(if props.menus { lines } else { 0 });
+    let count = view.servers.len();
     let places = use_memo(
-        (*size, view.servers.len(), seats, wishes, lines),
-        |(size, servers, seats, wishes, lines)| match wishes {
+        (*size, count, count.max(props.servers), seats, wishes),
+        |(size, count, most, seats, wishes)| match wishes {
             Some(wishes) if crate::FULL => Layout::arranged(*size, wishes, seats),
-            _ => Layout::with_list(*size, *servers, seats, *lines),
+            _ => {
+                let mut layout = Layout::new(*size, *most, seats);
+                layout.servers.truncate(*count);
+                layout
+            }
         },
     );
     let path = props.path.clone().filter(|_| crate::FULL);
@@ -299,7 +304,6 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
             }
             { clients(view, &layout, &marks) }
             { path_layer(path::Layer::Numbers) }
-            { change::list(view, &layout) }
             if !hands.lasso.is_empty() {
                 <polygon class="lasso" points={outline(&hands.lasso)} />
             }
@@ -368,19 +372,30 @@ fn clients(view: &View, layout: &Layout, marks: &Marks) -> Html {
     /// The usual width of a letter of a caption.
     const LETTER: f64 = 6.5;
     let file_server = view.file_server.as_ref().filter(|_| crate::FULL);
+    // A message that stays in a resting step is part of its lesson, so a caption gives way to it.
+    let mut floor = Floor::new(layout.size);
+    if change::of_step(view).is_some() {
+        let walls = walls::Walls::of(view, layout);
+        for (message, _) in message::drawn(view) {
+            if let Some(at) = message::whereabouts(message, view, view.time, layout, &walls) {
+                floor.take(Area::around(at, 44.0, 16.0));
+            }
+        }
+    }
     let is_ordinary = |id| file_server.is_none_or(|it| it.id != id);
     let nodes = view
         .clients
         .iter()
         .filter(|it| is_ordinary(it.id))
         .filter_map(|client| {
-            let place = *layout
+            let mut place = *layout
                 .clients
                 .iter()
                 .find(|place| place.client == client.id)?;
+            place.caption = place.caption.filter(|room| floor.is_clear(*room));
             let spare = place.caption.map_or(0.0, |room| room.size.width - CAPTION) / LETTER;
             Some(html! {
-                <ClientNode key={client.id.position()} guest={Guest::of(client, &view.labels, spare as usize)}
+                <ClientNode key={client.id.position()} guest={Guest::of(client, &view.labels, spare as usize).in_step(change::of_step(view))}
                     {place} terse={layout.terse} mark={marks.of(client.id.into())} />
             })
         });

@@ -12,6 +12,7 @@ use super::apart::{named, pair};
 use super::geometry::{Area, Form, LINE, Layout, Point, Segment, Words, bearing_of, rotation};
 use super::marks::{Mark, Marks};
 use crate::input::intent::Target;
+use crate::pictures::floor::Floor;
 use crate::svg::lettering;
 use crate::svg::number::num;
 
@@ -158,7 +159,7 @@ fn circle(props: &Props, dots: &[Point]) -> Html {
 /// A tick for each mark, and its word inside the circle where that covers no other word.
 fn marks(props: &Props, scene: &Scene) -> Html {
     let Layout { centre, ring, .. } = *props.layout;
-    let mut taken: Vec<Area> = Vec::new();
+    let mut floor = Floor::new(props.layout.size);
     // The last marks are on top, so they get their words first.
     let mut drawn: Vec<_> = (scene.marks.iter().rev())
         .map(|mark| {
@@ -170,9 +171,7 @@ fn marks(props: &Props, scene: &Scene) -> Html {
                 let width = lettering::width(&word, MARK);
                 let inwards = Point::new(out.x * width / 2.0, out.y * MARK / 2.0);
                 let area = |depth| Area::around(centre + out * (ring - depth) - inwards, width, MARK);
-                let mut places = [13.0, 26.0, 39.0].into_iter().map(area);
-                let area = places.find(|it| taken.iter().all(|other| it.overlap(*other) <= 0.0))?;
-                taken.push(area);
+                let area = floor.claim([13.0, 26.0, 39.0].map(area))?;
                 let Point { x, y } = area.centre();
                 Some(html! { <text x={num(x).to_string()} y={num(y).to_string()}>{ word }</text> })
             });

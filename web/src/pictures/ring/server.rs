@@ -154,6 +154,16 @@ impl Face {
         if !self.up {
             return "crashed".into();
         }
+        // In a joint configuration, a server that votes in only one half says so.
+        match self
+            .standing
+            .halves
+            .filter(|_| self.running_role == Some(ServerRole::Follower))
+        {
+            Some((true, false)) => return "old voter".into(),
+            Some((false, true)) => return "new voter".into(),
+            _ => {}
+        }
         let is_settled = (self.zab).is_none_or(|course| course.phase == Some(Phase::Broadcast));
         let only_follows = self.running_role == Some(ServerRole::Follower) && self.standing.votes();
         if self.rests && only_follows && is_settled && !self.lies && self.system.is_none() {
@@ -306,7 +316,7 @@ pub(crate) fn ServerNode(props: &ServerNodeProps) -> Html {
 /// What stands on the body, on its rim and above it. Inside is the term and nothing else.
 fn marks(face: &Face, scale: f64) -> Html {
     if !face.up {
-        return html! { <><path class="cross" d="M-11 -11L11 11M11 -11L-11 11" />{ for face.standing.halves.map(|halves| half_moons(face.id, halves)) }</> };
+        return html! { <path class="cross" d="M-11 -11L11 11M11 -11L-11 11" /> };
     }
     let id = face.id;
     let term = match &face.system {
@@ -322,7 +332,6 @@ fn marks(face: &Face, scale: f64) -> Html {
             }
             <text class="term" font-size={num(size).to_string()}>{ term }</text>
             { for face.answers.iter().map(|(by, bearing, answer)| rim(face, *by, *bearing, *answer, scale)) }
-            { for face.standing.halves.map(|halves| half_moons(face.id, halves)) }
             if face.priority > 0 {
                 { priority(face) }
             }
@@ -347,21 +356,6 @@ fn pause() -> Html {
         <g class="pause" transform="translate(20.5 20.5)">
             <circle r="10.5" />
             <path d="M-3 -4.5v9M3 -4.5v9" />
-        </g>
-    }
-}
-
-/// While joint: the left half is full for a voter of the old half, the right one for the new.
-fn half_moons(id: ServerId, (old, new): (bool, bool)) -> Html {
-    html! {
-        <g class="halves" transform="translate(-21.5 20.5)" data-explains={format!("halves {id}")}>
-            <circle r="8.5" />
-            if old {
-                <path d="M-1 -6a6 6 0 0 0 0 12z" />
-            }
-            if new {
-                <path d="M1 -6a6 6 0 0 1 0 12z" />
-            }
         </g>
     }
 }

@@ -4,6 +4,7 @@
 //! finds a mark that is missing here.
 
 use quorumscope_core::server::ServerRole;
+use quorumscope_core::view::change::Change;
 use quorumscope_core::view::{ClientView, ServerView, View, poll};
 use yew::prelude::*;
 
@@ -19,7 +20,8 @@ use crate::menus::offers::{has_znodes, is_system};
 /// A mark of the ring.
 pub(crate) struct Sign {
     /// The class by which the ring and its style sheet know it. Several words are several looks of it.
-    class: &'static str,
+    pub(crate) class: &'static str,
+    at_rest: AtRest,
     /// A word or two for it.
     pub(crate) name: &'static str,
     /// What it means, in a sentence or two.
@@ -28,6 +30,14 @@ pub(crate) struct Sign {
     is_on: fn(&View) -> bool,
     /// The mark itself, round the origin.
     drawn: fn() -> Html,
+}
+
+/// When the ring of a step that rests has a mark.
+#[derive(Clone, Copy)]
+enum AtRest {
+    Always,
+    WithTimers,
+    Never,
 }
 
 impl PartialEq for Sign {
@@ -52,6 +62,7 @@ pub(super) fn boxed(mark: Html) -> Html {
 pub(crate) static SIGNS: [Sign; 26] = [
     Sign {
         class: "link",
+        at_rest: AtRest::Never,
         name: "link",
         meaning: "Messages travel along it. Click a link to cut it, or draw a line round some servers to cut them off.",
         is_on: |view| !view.links.is_empty(),
@@ -59,6 +70,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "slow cargo",
+        at_rest: AtRest::Always,
         name: "slow link",
         meaning: "Messages take at least twice as long here as on the quickest link. A write that travels along it shows its value.",
         is_on: |view| (view.links.iter()).any(|link| link::slow_ways(view, link).contains(&true)),
@@ -66,20 +78,23 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "session",
+        at_rest: AtRest::Always,
         name: "session",
         meaning: "It joins a client and its server. The client sends its requests to this server alone.",
-        is_on: |view| has_znodes(view) && !view.clients.is_empty(),
+        is_on: |view| has_znodes(view) && has_sessions(view),
         drawn: || html! { <g class="link session c0">{ link::line(flat(-10.0, 10.0)) }</g> },
     },
     Sign {
         class: "timer",
+        at_rest: AtRest::WithTimers,
         name: "timer",
         meaning: "It runs down while a server hears nothing from its leader, or a client nothing from its server. At its end, the server looks for a new leader and the client for another server.",
         is_on: |view| !is_system(view) && has_timer(view),
         drawn: || arc("timer"),
     },
     Sign {
-        class: "lease",
+        class: "lease timer",
+        at_rest: AtRest::Always,
         name: "lease",
         meaning: "Until it has run down, no other server can be elected. So the leader may answer reads alone.",
         is_on: |view| up(view).any(|it| it.timer.is_none() && it.lease.is_some()),
@@ -87,6 +102,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "ballot",
+        at_rest: AtRest::Never,
         name: "answer",
         meaning: "What the other servers have answered to this one: a full mark is a yes, a crossed one a no, and an empty one is still awaited.",
         is_on: |view| view.servers.iter().any(poll::counts),
@@ -102,6 +118,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "crown",
+        at_rest: AtRest::Always,
         name: "leader",
         meaning: "This server leads: it decides the order of all writes.",
         is_on: |view| up(view).any(|server| server.has_role(ServerRole::Leader)),
@@ -109,6 +126,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "prospective",
+        at_rest: AtRest::Always,
         name: "elected",
         meaning: "This server is Zab's next leader, elected or named as a successor. It leads once a majority has the same history.",
         is_on: |view| {
@@ -119,6 +137,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "precandidate",
+        at_rest: AtRest::Always,
         name: "pre-candidate",
         meaning: "This server asks the others whether they would vote for it. It begins a new term only if a majority would.",
         is_on: |view| {
@@ -130,6 +149,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "parting",
+        at_rest: AtRest::Always,
         name: "partition",
         meaning: "The servers on either side cannot reach each other. Click the line to heal the network.",
         is_on: |view| is_cut(view) && !Groups::of(view).cut_off().is_empty(),
@@ -137,6 +157,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "wall",
+        at_rest: AtRest::Always,
         name: "cut link",
         meaning: "No message passes the wall. Half a wall stops the messages of one way only. Click the link to heal it.",
         is_on: |view| {
@@ -156,7 +177,16 @@ pub(crate) static SIGNS: [Sign; 26] = [
         },
     },
     Sign {
+        class: "fence",
+        at_rest: AtRest::Always,
+        name: "cut off",
+        meaning: "This client can reach no server.",
+        is_on: |view| is_cut(view) && !Groups::of(view).isolated.is_empty(),
+        drawn: || html! { <circle class="fence" r="8" /> },
+    },
+    Sign {
         class: "death",
+        at_rest: AtRest::Never,
         name: "lost message",
         meaning: "The message got lost: its link is cut, its receiver is down, or the network dropped it.",
         is_on: |view| {
@@ -167,6 +197,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "agreed",
+        at_rest: AtRest::Never,
         name: "commit",
         meaning: "The leader has counted the servers with this ring as holders of the entry, and commits it.",
         is_on: commit::is_seen,
@@ -174,6 +205,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "crashed",
+        at_rest: AtRest::Always,
         name: "crashed",
         meaning: "This server has crashed. Only what is on its disk survives.",
         is_on: |view| view.servers.iter().any(|it| !it.up),
@@ -183,6 +215,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "count stalled",
+        at_rest: AtRest::Never,
         name: "waits",
         meaning: "So many messages wait here, because their link is cut or loses them. The sender repeats them, as TCP does, until the link recovers or the connection ends.",
         is_on: |view| !view.stalled.is_empty(),
@@ -190,6 +223,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "pause",
+        at_rest: AtRest::Always,
         name: "paused",
         meaning: "A paused server or client neither reads nor sends messages until you resume it. A message with this sign is held back.",
         is_on: |view| {
@@ -203,6 +237,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "pursuit",
+        at_rest: AtRest::Always,
         name: "lock",
         meaning: "With a tick, the client holds the lock, or has whatever else it asked for. With three dots, the client is waiting. With an exclamation mark, it has lost its place and does not know that yet.",
         is_on: |view| {
@@ -214,6 +249,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "end",
+        at_rest: AtRest::Always,
         name: "client gone",
         meaning: "The client has crashed or given up, or its session has expired.",
         is_on: |view| clients(view).any(|client| client.state.has_failed()),
@@ -223,6 +259,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "learner spare removed",
+        at_rest: AtRest::Always,
         name: "no vote",
         meaning: "A small disc is a server without a vote. It may learn the log from the leader. If it is hollow, it is not a member of the cluster.",
         is_on: |view| {
@@ -232,19 +269,8 @@ pub(crate) static SIGNS: [Sign; 26] = [
         drawn: || html! { <g class="server spare"><circle class="body" r="6" /></g> },
     },
     Sign {
-        class: "halves",
-        name: "joint vote",
-        meaning: "The members are changing. A full left half votes in the old configuration, and a full right half in the new one.",
-        is_on: |view| {
-            let mut servers = view.servers.iter();
-            servers.any(|it| members::standing(view, it).halves.is_some())
-        },
-        drawn: || {
-            html! { <g class="server"><g class="halves"><circle r="8.5" /><path d="M-1 -6a6 6 0 0 0 0 12z" /></g></g> }
-        },
-    },
-    Sign {
         class: "badge",
+        at_rest: AtRest::Always,
         name: "priority",
         meaning: "The priority of a server in elections. Servers with a lower one wait longer before they stand.",
         is_on: |view| up(view).any(|it| it.priority > 0),
@@ -254,6 +280,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "transfer",
+        at_rest: AtRest::Always,
         name: "hand-over",
         meaning: "The leader hands its leadership over to the server at the tip.",
         is_on: |view| view.servers.iter().any(|it| it.transfer.is_some()),
@@ -261,6 +288,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "proposal cast-vote",
+        at_rest: AtRest::Never,
         name: "votes for",
         meaning: "The server where the arrow begins votes for the one at its tip. While the arrow is dashed, the vote may still change.",
         is_on: |view| !zab::proposals(view).is_empty() || !election::votes(view).is_empty(),
@@ -268,6 +296,7 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "sync",
+        at_rest: AtRest::Never,
         name: "catching up",
         meaning: "The leader brings a server up to date. DIFF sends the missing transactions, TRUNC removes those that are not committed, and SNAP sends the whole state.",
         is_on: |view| !zab::transfers(view).is_empty(),
@@ -275,13 +304,15 @@ pub(crate) static SIGNS: [Sign; 26] = [
     },
     Sign {
         class: "session",
+        at_rest: AtRest::Always,
         name: "client's link",
         meaning: "It joins a client and the server that it talks to now.",
-        is_on: |view| !has_znodes(view) && !view.clients.is_empty(),
+        is_on: |view| !has_znodes(view) && has_sessions(view),
         drawn: || html! { <g class="link session c0">{ link::line(flat(-10.0, 10.0)) }</g> },
     },
     Sign {
         class: "timer",
+        at_rest: AtRest::WithTimers,
         name: "timer",
         meaning: "It runs down while a server or client waits. When it runs out, the server or client acts, for example by asking again.",
         is_on: |view| is_system(view) && has_timer(view),
@@ -297,6 +328,17 @@ pub(crate) fn shown(view: &View) -> u32 {
     })
 }
 
+/// The signs on the ring of a step that rests.
+pub(super) fn of_step(view: &View, step: &Change) -> impl Iterator<Item = &'static Sign> {
+    SIGNS.iter().filter(|sign| match sign.at_rest {
+        AtRest::Always => (sign.is_on)(view),
+        AtRest::WithTimers => {
+            step.is_about_timers && up(view).any(|own| own.timer.is_some()) && (sign.is_on)(view)
+        }
+        AtRest::Never => false,
+    })
+}
+
 fn up(view: &View) -> impl Iterator<Item = &ServerView> {
     view.servers.iter().filter(|server| server.up)
 }
@@ -308,6 +350,11 @@ fn has_timer(view: &View) -> bool {
 
 fn clients(view: &View) -> impl Iterator<Item = &ClientView> {
     view.clients.iter()
+}
+
+fn has_sessions(view: &View) -> bool {
+    let mut links = view.links.iter();
+    links.any(|link| link.a.client().is_some()) || clients(view).any(|own| own.server.is_some())
 }
 
 fn is_cut(view: &View) -> bool {
@@ -339,6 +386,29 @@ fn arrow(class: &'static str) -> Html {
     html! { <g {class}><path class="way" d="M-10 0H2" /><path class="tip" d="M10 0l-9 -5v10z" /></g> }
 }
 
+/// The classes of a ring's markup that stand for marks.
+#[cfg(all(test, not(target_family = "wasm")))]
+pub(crate) fn marks_in(markup: &str) -> std::collections::BTreeSet<&str> {
+    // What is on the ring and tells nothing by itself: groups, the parts of marks, colours, and what is written
+    // out in words beside its thing.
+    const PLAIN: &str = "ring stage links line hit partings cut parted down timers track bare thin of-client votes syncs way tip \
+        settled deaths burst cross messages message beat reply held tail halo body servers seat server voter term \
+        name role quorum paused leader follower candidate looking have no open clients guest client letter below \
+        trouble tripped connected connecting disconnected expired killed closed idle waiting starting primary backup transfers \
+        rests change first second third decides refused shaft turn bad has-cargo shade file-server title data rule token damaged";
+
+    let attributes = markup.split("class=\"").skip(1);
+    let lists = attributes.filter_map(|rest| rest.split('"').next());
+    let is_colour = |class: &str| {
+        let rest = class.trim_start_matches(['t', 'c']);
+        class.starts_with("k-") || rest.len() < class.len() && rest.parse::<u8>().is_ok()
+    };
+    lists
+        .flat_map(str::split_whitespace)
+        .filter(|class| !is_colour(class) && !PLAIN.split_whitespace().any(|own| own == *class))
+        .collect()
+}
+
 // The pictures are drawn without a browser.
 #[cfg(all(test, not(target_family = "wasm")))]
 mod tests {
@@ -352,30 +422,9 @@ mod tests {
     use crate::app::still::ring_of;
     use crate::svg::geometry::Size;
 
-    /// What is on the ring and tells nothing by itself: groups, the parts of marks, colours, and what is written
-    /// out in words beside its thing.
-    const PLAIN: &str = "ring stage links line hit partings cut parted down timers track bare thin of-client votes syncs way tip \
-        settled deaths burst cross messages message beat reply held tail halo body servers seat server voter term \
-        name role quorum paused leader follower candidate looking have no open clients guest client letter below \
-        trouble tripped connected connecting disconnected expired killed closed idle waiting starting primary backup transfers";
-
-    /// The classes of a picture, but for those that set a colour.
-    fn classes(markup: &str) -> BTreeSet<&str> {
-        let attributes = markup.split("class=\"").skip(1);
-        let lists = attributes.filter_map(|rest| rest.split('"').next());
-        let is_colour = |class: &str| {
-            let rest = class.trim_start_matches(['t', 'c']);
-            class.starts_with("k-") || rest.len() < class.len() && rest.parse::<u8>().is_ok()
-        };
-        lists
-            .flat_map(str::split_whitespace)
-            .filter(|class| !is_colour(class))
-            .collect()
-    }
-
     #[test]
     fn every_mark_that_the_ring_draws_is_in_the_legend() {
-        const RAFT: [&str; 24] = [
+        const RAFT: [&str; 25] = [
             "priority S1 5",
             "until leader",
             "client A open leader",
@@ -390,6 +439,7 @@ mod tests {
             "heal all",
             "pause S1",
             "pause B",
+            "isolate B",
             "client A kill",
             "wait 20ms",
             "resume S1",
@@ -451,10 +501,7 @@ mod tests {
                         ),
                         shown(&view),
                     );
-                    for class in classes(&markup) {
-                        if PLAIN.split_whitespace().any(|plain| plain == class) {
-                            continue;
-                        }
+                    for class in marks_in(&markup) {
                         let is_of = |sign: &Sign| sign.class.split(' ').any(|one| one == class);
                         let signs = SIGNS.iter().enumerate();
                         let mut signs = signs.filter(|(_, sign)| is_of(sign)).peekable();

@@ -26,8 +26,6 @@ pub(crate) enum Subject {
     Crown(ServerId),
     /// The sign for a priority in elections.
     Priority(ServerId),
-    /// The sign that a server votes in one or both halves of a joint configuration.
-    Halves(ServerId),
     /// Leadership on its way.
     Handover(ServerId),
     /// Under Zab, the vote of a server that looks for a leader.
@@ -67,7 +65,6 @@ impl Subject {
             },
             "crown" => Self::Crown(server()?),
             "priority" => Self::Priority(server()?),
-            "halves" => Self::Halves(server()?),
             "handover" => Self::Handover(server()?),
             "proposal" => Self::Proposal(server()?),
             "sync" => Self::Sync(server()?),
@@ -86,7 +83,6 @@ impl Subject {
             | Self::Answer { to: server, .. }
             | Self::Crown(server)
             | Self::Priority(server)
-            | Self::Halves(server)
             | Self::Handover(server)
             | Self::Proposal(server)
             | Self::Sync(server) => Some(Target::Server(*server)),

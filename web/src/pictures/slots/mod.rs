@@ -17,6 +17,7 @@ use super::form::source::states;
 use super::log::heads;
 use crate::inspector::slots::{ballot_and_value, has_slots};
 use crate::inspector::zab_facts::mode;
+use quorumscope_core::view::logs::operation;
 
 #[derive(PartialEq)]
 struct Cell {
@@ -66,7 +67,7 @@ fn is_disputed(view: &View, index: u64) -> bool {
     view.servers.iter().any(|server| {
         server
             .entry(index)
-            .is_some_and(|entry| Some(heads::operation(view, server, entry)) != head)
+            .is_some_and(|entry| Some(operation(view, server.id, entry)) != head)
     })
 }
 
@@ -79,7 +80,7 @@ fn cell(view: &View, before: &marks::Logs<'_>, server: &ServerView, entry: &Entr
             |zxid| format!("⟨{}, {}⟩", zxid.epoch(), zxid.counter()),
         ),
     };
-    let own = heads::operation(view, server, entry);
+    let own = operation(view, server.id, entry);
     Cell {
         stamp,
         has_term: entry.zxid.is_none() && server.system.is_none() && !has_slots(server),

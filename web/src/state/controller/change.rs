@@ -27,17 +27,14 @@ impl<P: Pictures> Controller<P> {
     fn stretch(&self, model: &Model) -> Option<Stretch> {
         let here = model.player().position();
         if let Some(lecture) = self.presenting.lecture.as_ref().filter(|_| FULL) {
-            let subject = lecture.resting_step(model)?.subject;
-            return Some(match lecture.step_start(model) {
-                Some(start) => Stretch::Step(start, here, subject),
-                None => Stretch::Opening(here),
-            });
+            let step = lecture.resting_step(model)?;
+            return Some(Stretch::of_step(step, lecture.step_start(model), here));
         }
         if let Some(performance) = model.performance() {
             let direction = &performance.direction;
             let previous = direction.cues[..performance.step].last();
             let start = previous.map_or(direction.start, |cue| cue.at);
-            let step = Stretch::Step(start, here, direction.cues[performance.step].subject);
+            let step = Stretch::of_step(performance.cue(), Some(start), here);
             return performance.has_arrived().then_some(step);
         }
         let is_row = FULL && self.following.is_picked && self.desk.why.is_some();

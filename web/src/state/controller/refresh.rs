@@ -108,6 +108,8 @@ impl<P: Pictures> Controller<P> {
             let hides_logs = self.desk.shows_clients && self.presenting.lecture.is_none();
             if is_laboratory && !(hides_logs && self.desk.in_clients_view) {
                 (model.player()).add_grid(&mut view, self.desk.log.follow.then_some(first));
+            } else if self.desk.face.parts().is_some_and(|parts| parts.log) {
+                model.player().describe_entries(&mut view);
             }
             self.mark_change(model, &mut view);
             self.view = Rc::new(view);

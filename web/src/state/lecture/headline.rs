@@ -20,17 +20,13 @@ impl Lecture {
             .steps
             .get(self.place)
             .filter(|_| self.is_followed(model))?;
-        let own = |step: &Cue| (step.sentences(), step.role == StepRole::Harm);
         if self.is_playing(model) {
-            // A step that plays hides its outcome. An author's last words have announced it.
-            let previous = &self.steps[self.place.saturating_sub(1)];
-            let Some(action) = step.action.as_ref().filter(|_| !previous.is_written()) else {
-                return Some(own(previous)).filter(|(sentences, _)| !sentences.is_empty());
-            };
-            let action = Sentence::of_system(Urgency::Calm, Part::of_text(&sentence(action)));
+            // A step that plays hides its outcome, and the previous words no longer fit the picture.
+            let action = sentence(step.action.as_deref().unwrap_or("time passes"));
+            let action = Sentence::of_system(Urgency::Calm, Part::of_text(&action));
             Some((vec![action], false))
         } else if step.is_written() || step.role == StepRole::Harm {
-            Some(own(step))
+            Some((step.sentences(), step.role == StepRole::Harm))
         } else {
             let sets_scene = step.has_news && step.text.is_empty();
             (!sets_scene).then(|| (self.told(step, model, scene), false))

@@ -85,8 +85,12 @@ pub(super) fn steps(player: &Player) -> Vec<Cue> {
     let mut asked: Option<Asked<'_>> = None;
     let mut commands = 0;
     let mut has_spoken = false;
+    let mut subject = None;
     for line in script.steps.iter().map(|line| &line.value) {
         commands += usize::from(matches!(line, Line::Command { .. }));
+        if let Line::About(named) = line {
+            subject = Some(*named);
+        }
         let is_part = matches!(line, Line::Say(_) | Line::Pause(Some(_)) | Line::Ask { .. });
         let Some(note) = is_part.then(|| notes.next()).flatten() else {
             continue;
@@ -106,6 +110,7 @@ pub(super) fn steps(player: &Player) -> Vec<Cue> {
             }
         }
         say(step, &note.text);
+        step.subject = subject.take().map_or(step.subject, Into::into);
         if let Line::Ask { question, choices } = line {
             step.choices = marked(choices, None);
             asked = verdicts.next().flatten().map(|verdict| Asked {

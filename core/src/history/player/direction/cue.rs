@@ -2,6 +2,7 @@
 
 use super::Position;
 use super::sketch::Sketch;
+use crate::ids::{ClientId, Endpoint};
 use crate::sentence::{About, Part, Sentence, Urgency};
 use crate::time::Time;
 use crate::view::change::Subject;
@@ -145,6 +146,13 @@ impl Cue {
     /// Whether simulated time passes while a lecture plays it.
     pub fn takes_time(&self) -> bool {
         self.from.time() < self.at.time()
+    }
+
+    /// The clients that it is about, or that its words name.
+    pub fn clients(&self) -> Vec<ClientId> {
+        let named = (self.sentences.iter().flatten()).flat_map(|part| part.about().endpoints);
+        let ends = named.chain(self.about.endpoints.iter().copied());
+        ends.filter_map(Endpoint::client).collect()
     }
 
     /// The sentence and its reason, with the names of servers and clients set apart.

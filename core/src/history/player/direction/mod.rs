@@ -48,6 +48,7 @@ use crate::sorting::SharedSort;
 use crate::spec::Ability;
 use crate::time::{Duration, Time};
 use crate::view::causes::Trace;
+use crate::view::change::Subject;
 use crate::view::leader_of;
 use crate::view::story::keys::{Key, KeyRow};
 
@@ -110,6 +111,8 @@ pub struct Rehearsal {
     event: EventId,
     /// The steps that the author has named with `say`.
     named: Vec<Cue>,
+    /// The subject that the author has named for the next of them.
+    subject: Subject,
     /// The places of its own commands.
     acts: Vec<usize>,
     /// What the story would also tell without the act of a link.
@@ -123,6 +126,7 @@ impl Rehearsal {
             start: player.position(),
             event: player.world().event(),
             named: Vec::new(),
+            subject: Subject::Awaited,
             acts: Vec::new(),
             usual: Vec::new(),
         }
@@ -131,9 +135,16 @@ impl Rehearsal {
     /// Runs a line of a question. A `say` names a step, and the cards of the figure's own script are passed over.
     pub fn run(&mut self, player: &mut Player, line: &str) -> Result<(), RunError> {
         let names = Player::names(player.world());
-        if let Ok(Some(Step::Say(text))) = parse_line_with(line, 1, &names) {
-            self.named.push(Cue::written(player.position(), &text));
-            return Ok(());
+        match parse_line_with(line, 1, &names) {
+            Ok(Some(Step::About(subject))) => self.subject = subject.into(),
+            Ok(Some(Step::Say(text))) => {
+                self.named.push(Cue {
+                    subject: std::mem::take(&mut self.subject),
+                    ..Cue::written(player.position(), &text)
+                });
+                return Ok(());
+            }
+            _ => {}
         }
         for _ in 0..MAX_CARDS {
             match player.run(line) {

@@ -7,9 +7,9 @@ use quorumscope_core::scene::Place as Wish;
 use quorumscope_core::sorting::SharedSort;
 use quorumscope_core::view::MAX_MESH;
 
-use super::floor::Thing;
 use super::labels::{Anchor, LINE, Label, Words};
 use super::{Form, Layout, SMALLEST, Seat, Spot, ring, seats};
+use crate::pictures::floor::Thing;
 use crate::svg::geometry::{Point, Segment, Size};
 use crate::svg::maths;
 

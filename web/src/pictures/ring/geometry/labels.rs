@@ -1,7 +1,7 @@
 //! The places that a server's label asks of the floor.
 
-use super::floor::{Offer, Shape, Thing};
 use super::{CROWN_TOP, Layout};
+use crate::pictures::floor::{Offer, Shape, Thing};
 use crate::svg::geometry::{Area, Point, Size};
 use crate::svg::maths;
 

@@ -7,9 +7,8 @@
 //! nothing moves when a role, a term or a label changes.
 
 mod arranged;
-mod bar;
-mod floor;
 mod labels;
+mod overlay;
 mod parting;
 mod ring;
 mod seats;
@@ -20,8 +19,8 @@ use std::f64::consts::PI;
 use quorumscope_core::ids::{ClientId, Endpoint, ServerId};
 use quorumscope_core::view::PathView;
 
-use self::floor::{Floor, Shape, Thing};
 use self::ring::Ring;
+use crate::pictures::floor::{Floor, Shape, Thing};
 
 pub(crate) use crate::svg::geometry::{Area, Point, Segment, Size, inside};
 pub(crate) use arranged::bearing_of;
@@ -105,8 +104,6 @@ pub(crate) struct Layout {
     pub(crate) form: Form,
     /// The path that is followed.
     pub(crate) route: Route,
-    /// The room below all of them for the list of a step's sends.
-    pub(crate) list: Area,
     /// The room that all of them take.
     floor: Floor,
 }
@@ -166,17 +163,6 @@ impl Layout {
         best.1
     }
 
-    /// Like [`Self::new`], but keeps so many lines at the bottom free for the list of a step's sends.
-    pub(crate) fn with_list(pixels: Size, servers: usize, seats: &[Seat], lines: usize) -> Self {
-        let pixels = pixels.at_least(SMALLEST);
-        let list = lines as f64 * LINE * ring::magnification(pixels);
-        let height = (pixels.height - list).max(SMALLEST.height);
-        let mut layout = Self::new(Size { height, ..pixels }, servers, seats);
-        layout.size.height *= pixels.height / height;
-        layout.list.size.height = layout.size.height - layout.list.corner.y;
-        layout
-    }
-
     /// A picture with nothing in it.
     fn empty(pixels: Size, zoom: f64) -> Self {
         let size = Size {
@@ -194,7 +180,6 @@ impl Layout {
             clients: Vec::new(),
             form: Form::Ring,
             route: Route::default(),
-            list: Area::new(0.0, size.height, size.width, 0.0),
             floor: Floor::new(size),
         }
     }
@@ -357,27 +342,6 @@ impl Layout {
             Endpoint::Server(_) => self.node,
             Endpoint::Client(_) => seats::radius(self.terse) - 4.0,
         }
-    }
-
-    /// Where a note of this size about something at `at` stands: near it, inside the picture, where it
-    /// hides the least of the servers and nothing of what it is about.
-    pub(crate) fn note(&self, at: Point, size: Size) -> Area {
-        const GAP: f64 = 14.0;
-        let (across, down) = (size.width / 2.0 + GAP, size.height / 2.0 + GAP);
-        let about = Area::around(at, 2.0 * GAP, 2.0 * GAP);
-        let cost = |note: &Area| -> f64 {
-            let width = 2.0 * TIMER * self.scale();
-            let server = |spot: &Spot| note.overlap(Area::around(spot.at, width, width));
-            let hidden = self.servers.iter().map(server).sum::<f64>();
-            (note.centre() - at).length() + hidden + 1e3 * note.overlap(about)
-        };
-        let steps = [-2.6, -1.8, -1.0, 0.0, 1.0, 1.8, 2.6];
-        steps
-            .into_iter()
-            .flat_map(|x| steps.map(|y| Point::new(x * across, y * down)))
-            .map(|step| Area::around(at + step, size.width, size.height).within(self.size))
-            .min_by(|one, other| cost(one).total_cmp(&cost(other)))
-            .unwrap_or(Area::around(at, size.width, size.height))
     }
 
     /// Whether an area is in the picture, nothing is written there, and no client stands there.

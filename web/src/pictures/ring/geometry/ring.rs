@@ -5,8 +5,8 @@
 
 use std::f64::consts::{PI, TAU};
 
-use super::floor::RIM;
 use super::{CROWN_TOP, FACE, HALO, Label, Layout, Spot};
+use crate::pictures::floor::RIM;
 use crate::svg::geometry::{Point, Segment, Size};
 use crate::svg::maths;
 

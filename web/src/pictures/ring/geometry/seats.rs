@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use quorumscope_core::ids::{ClientId, Endpoint, ServerId};
 use quorumscope_core::view::{ClientView, View};
 
-use super::floor::{Offer, Shape, Thing};
 use super::{LINE, Layout, Place};
+use crate::pictures::floor::{Offer, Shape, Thing};
 use crate::svg::geometry::{Area, Point, Segment};
 
 /// A client and the server it is connected with or trying.

@@ -3,8 +3,8 @@
 use quorumscope_core::ids::Endpoint;
 use quorumscope_core::view::{Hop, PathView};
 
-use super::floor::{Floor, Offer, Shape, Thing};
 use super::{LINE, Layout};
+use crate::pictures::floor::{Floor, Offer, Shape, Thing};
 use crate::svg::geometry::{Area, Point, Segment};
 
 /// The radius of a step's number.

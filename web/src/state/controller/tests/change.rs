@@ -1,15 +1,12 @@
 //! The picture of a step: what it has changed on the ring and in the logs.
 
-use quorumscope_core::view::change::{self, Send};
-
 use super::page::Page;
 use crate::state::action::Action;
 use crate::state::lecture::Wish;
-use crate::state::scenarios::SCENARIOS;
 
 const REPAIR: &str = "timeout S1; until S1 committed 1 and caught up; isolate S1; request S1; wait 5ms; timeout S2; until S2 committed 2; request S2; wait 100ms; heal all; wait 200ms";
 
-fn run(header: &str, lines: &str) -> Page {
+pub(super) fn run(header: &str, lines: &str) -> Page {
     let mut page = Page::still();
     page.load(header);
     page.pause();
@@ -20,7 +17,7 @@ fn run(header: &str, lines: &str) -> Page {
 }
 
 /// Presents the run, and calls `look` at each step.
-fn present(page: &mut Page, mut look: impl FnMut(&Page)) {
+pub(super) fn present(page: &mut Page, mut look: impl FnMut(&mut Page)) {
     page.act(Action::Present(Wish::Open));
     look(page);
     while !page.has("[data-present=next][aria-disabled]") {
@@ -34,15 +31,17 @@ fn present(page: &mut Page, mut look: impl FnMut(&Page)) {
 }
 
 #[test]
-fn the_slides_of_a_repair_show_votes_and_a_struck_entry_at_one_scale_without_heartbeats() {
+fn the_slides_of_a_repair_show_votes_and_a_lost_entry_at_one_scale_without_heartbeats() {
     let mut page = run("servers 3\n", REPAIR);
-    let (mut tallies, mut struck, mut columns) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut tallies, mut struck, mut places) = (Vec::new(), Vec::new(), Vec::new());
     present(&mut page, |page| {
         page.lacks(".message.beat, .deaths, .agreed");
         tallies.extend(page.texts(".tally h2"));
-        columns.push(page.count(".indices [role=columnheader]:not(.title)"));
+        let cell = page.attributes("[data-entry='S2:2']", "transform");
+        places.extend(cell.into_iter().map(str::to_owned));
         if page.has("[data-deleted]") {
-            struck.extend(page.texts("[data-deleted='S1:2']"));
+            page.see("[data-deleted='S1:2']");
+            struck.extend(page.texts("[data-log=S1] .remark"));
             page.see("[data-decides='S2->S1']");
             page.see("[data-entry='S1:2'].added");
             page.see("[data-entry='S1:1'].quiet");
@@ -51,8 +50,9 @@ fn the_slides_of_a_repair_show_votes_and_a_struck_entry_at_one_scale_without_hea
     });
     // The logs differ in the second election, so they keep their room.
     assert_eq!(tallies, ["Votes in term 1"]);
-    assert_eq!(struck, ["x = 1"]);
-    assert!(columns.iter().all(|count| *count == 3), "{columns:?}");
+    assert_eq!(struck, ["was x = 1"]);
+    places.dedup();
+    assert_eq!(places.len(), 1, "{places:?}");
 }
 
 #[test]
@@ -72,6 +72,18 @@ fn a_step_shows_the_whole_send_of_the_message_that_its_script_has_waited_for() {
 }
 
 #[test]
+fn the_timeline_of_a_step_has_its_evidence_even_if_that_has_decided_nothing() {
+    let lines = "servers 3\ntimeout S1\nuntil S1 committed 1 and caught up\nwait 200ms\npause \"Before.\"\nuntil message Heartbeat S1 -> S2\nwait 5ms\nuntil message HeartbeatReply S2 -> S1\nsay \"After.\"\n";
+    let mut page = Page::still();
+    page.load(lines);
+    page.show("Timeline");
+    present(&mut page, |_| {});
+    page.reads(".headline", "After.");
+    page.see("[data-says=heartbeat]");
+    page.reads(".room-time", "heartbeat");
+}
+
+#[test]
 fn a_turn_takes_the_place_of_its_servers_role_and_followers_have_none() {
     let mut page = run(
         "servers 5\n",
@@ -86,32 +98,6 @@ fn a_turn_takes_the_place_of_its_servers_role_and_followers_have_none() {
 }
 
 #[test]
-fn every_step_of_every_scenario_names_its_sends_whole_in_the_list() {
-    let mut drawn = 0;
-    for scenario in SCENARIOS {
-        let mut page = Page::at(&format!("?paused&scenario={}", scenario.file));
-        present(&mut page, |page| {
-            let Some(step) = change::of(&page.screen.view) else {
-                return;
-            };
-            let case = format!("{}: {}", scenario.file, page.text(".headline"));
-            let words: Vec<_> = step.sends.iter().map(Send::words).collect();
-            assert!(step.sends.len() <= 3, "{case}");
-            page.lacks("[data-decides] text");
-            if page.screen.desk.in_clients_view {
-                return;
-            }
-            let arrows: usize = step.sends.iter().map(|send| send.arrows.len()).sum();
-            assert_eq!(page.count("[data-decides]"), arrows, "{case}");
-            let list = page.texts(".sends text").concat().replace(' ', "");
-            assert!(list.starts_with(&words.concat().replace(' ', "")), "{case}");
-            drawn += arrows;
-        });
-    }
-    assert!(drawn > 500, "{drawn}");
-}
-
-#[test]
 fn a_row_of_the_story_marks_what_it_has_done_to_the_logs() {
     let mut page = run("servers 3\n", REPAIR);
     page.lacks(".entry.added");
@@ -122,7 +108,8 @@ fn a_row_of_the_story_marks_what_it_has_done_to_the_logs() {
     page.lacks("[data-entry='S3:1'].added, .entry.quiet");
     let lost = episodes.iter().find(|episode| episode.is_write).unwrap();
     page.act(Action::Follow(lost.subject, lost.row.line.event));
-    page.reads("[data-deleted='S1:2']", "x = 1");
+    page.see("[data-deleted='S1:2']");
+    page.reads("[data-log=S1] .remark", "was x = 1");
     page.lacks("[data-log=S2] .added, [data-log=S3] .added");
 }
 
@@ -136,7 +123,7 @@ fn a_step_of_a_figure_keeps_its_arrows() {
 }
 
 #[test]
-fn the_laboratory_keeps_cells_for_nine_entries() {
+fn the_laboratory_names_each_of_nine_entries_once() {
     let page = run(
         "servers 5\n",
         &[
@@ -146,8 +133,9 @@ fn the_laboratory_keeps_cells_for_nine_entries() {
         ]
         .join("; "),
     );
-    page.reads("[data-entry='S1:9']", "x = 8");
-    page.lacks(".indices .object");
+    assert_eq!(page.text("[data-entry='S1:9']"), "2");
+    assert_eq!(page.texts("[data-column='9'] .object"), ["x = 8"]);
+    page.lacks(".object[transform]");
 }
 
 #[test]
@@ -157,7 +145,7 @@ fn one_value_in_two_ballots_is_no_conflict() {
     page.load(script);
     let mut differing = Vec::new();
     present(&mut page, |page| {
-        differing.extend(page.texts(".indices .differs"));
+        differing.extend(page.texts(".indices .differs:not(.object)"));
     });
     differing.dedup();
     assert_eq!(differing, ["4"]);
@@ -189,4 +177,54 @@ fn a_write_to_an_isolated_leader_has_a_slide_before_the_election() {
         place("x = 1").is_some_and(|write| Some(write) < place("becomes leader")),
         "{headlines:?}"
     );
+}
+
+#[test]
+fn an_author_names_the_subject_of_a_sentence() {
+    let lines = "servers 3\ntimeout S1\nuntil S1 committed 1\npause \"Before.\"\ncrash S1\ntimeout S2\nuntil S2 committed 2";
+    for (about, expected) in [
+        ("", vec!["entry 2", "stored"]),
+        ("about election", vec!["vote for me", "vote"]),
+        ("about state", vec![]),
+    ] {
+        let mut page = Page::still();
+        page.load(&format!("{lines}\n{about}\nsay \"After.\"\n"));
+        let mut said = None;
+        present(&mut page, |page| {
+            if page.text(".headline").contains("After.") {
+                let mut all = page.attributes("[data-decides]", "data-says");
+                all.dedup();
+                said = Some(all.join(", "));
+            }
+        });
+        assert_eq!(said, Some(expected.join(", ")), "{about}");
+    }
+}
+
+#[test]
+fn a_commit_ticks_its_majority_and_a_write_shows_its_value_once() {
+    let lines = "timeout S1; until S1 committed 1 and caught up; client A open S1; wait 200ms; crash S3; wait 10ms; client A create /a \"v\"; wait 100ms";
+    let mut page = run("servers 3\n", lines);
+    let (mut ticked, mut heads) = (Vec::new(), Vec::new());
+    present(&mut page, |page| {
+        let cells = page.attributes(".entry.counted", "data-entry");
+        ticked.extend(cells.into_iter().map(str::to_owned));
+        heads = page.texts("[data-column='3'] .object");
+    });
+    assert!(
+        ticked.ends_with(&["S1:3".into(), "S2:3".into()]),
+        "{ticked:?}"
+    );
+    assert_eq!(heads.join(" "), "create /a \"v\"");
+}
+
+#[test]
+fn a_step_that_plays_has_no_words_of_the_step_before_it() {
+    let mut page = Page::at("?paused&scenario=leader-crash");
+    page.act(Action::Present(Wish::Open));
+    page.press("PageDown");
+    page.reads(".headline", "S3 sends no more heartbeats.");
+    page.press("PageDown");
+    assert!(page.is_playing());
+    assert_eq!(page.text(".headline"), "Time passes.");
 }

@@ -35,7 +35,8 @@ fn c_makes_a_request_or_says_why_not() {
     page.reads(".notice", "there is no leader now");
     let leader = page.elect();
     page.press("c");
-    page.reads(&format!("[data-entry='{leader}:2']"), "x = 1");
+    page.see(&format!("[data-entry='{leader}:2']"));
+    page.reads("[data-column='2']", "x = 1");
     assert_eq!(page.view()["clients"].as_array().unwrap().len(), 0);
 }
 

@@ -33,8 +33,8 @@ fn a_committed_write_that_failed_is_struck_out() {
         page.run(line);
     }
     page.advance(400);
-    page.see("[data-entry='S1:4'] [data-refused=NODEEXISTS]");
-    assert_eq!(page.count("[data-refused]"), 5);
+    page.see("[data-column='4'] [data-refused=NODEEXISTS]");
+    page.reads(".log-caption", "failed");
     for _ in 0..12 {
         page.run("request leader");
     }

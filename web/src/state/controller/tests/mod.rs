@@ -17,6 +17,7 @@ mod draws;
 mod effects;
 mod embedded;
 mod etcd;
+mod evidence;
 mod faults;
 mod first_visit;
 mod guide;

@@ -118,14 +118,14 @@ fn a_joint_configuration_is_seen_and_left_by_hand() {
     page.advance(200);
     page.run("reconfigure S1 S2 S3 explicit");
     page.advance(200);
-    page.see("[data-server=S4][data-part=voter] .halves");
-    page.see("[data-log=S1] .phase");
+    page.see("[data-server=S4][data-part=voter][aria-label*='votes in the old half']");
+    page.reads(".log .indices", "joint");
     page.look_inside(&leader);
     page.see_fold("The members");
     page.click(".inspector [data-command='leave joint']");
     page.advance(300);
     page.see("[data-server=S4][data-part=removed]");
-    page.lacks(".ring .halves");
+    page.lacks(".ring [aria-label*=half]");
 }
 
 #[test]

@@ -23,8 +23,8 @@ fn side_by_side_each_leader_gets_the_request() {
     let mut page = Page::at("?paused&seed=5&compare");
     page.advance(600);
     page.push("Request");
-    page.reads("[data-half=raft] [data-log=S1]", "x = 1");
-    page.reads("[data-half=zab] [data-log=S5]", "x = 1");
+    page.see("[data-half=raft] [data-log=S1] [aria-label*='x = 1']");
+    page.see("[data-half=zab] [data-log=S5] [aria-label*='x = 1']");
 }
 
 #[test]

@@ -43,8 +43,9 @@ fn a_disaster_stands_at_its_harm_also_when_it_is_rewound_reopened_or_shared() {
         );
     };
     is_at_harm(&mut page);
-    page.see(".entry:has(> .deleted)");
-    page.lacks(".entry.committed:has(> .deleted)");
+    let place = page.attribute("[data-deleted]", "data-deleted").unwrap();
+    page.see(&format!("[data-entry='{place}']:not(.committed)"));
+    page.reads(".log .remark", "was x = 1");
     page.act(Action::Disaster(Wish::Play { has_rule: true }));
     play_to_end(&mut page);
     page.act(Action::Disaster(Wish::Play { has_rule: false }));

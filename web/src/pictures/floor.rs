@@ -1,4 +1,4 @@
-//! The one mechanism that keeps things on the stage apart.
+//! The one mechanism that keeps things in a picture apart.
 //!
 //! The [`Floor`] knows the room that is taken and the lines that are drawn. A label, a client or a step's number
 //! offers places, each with a cost, and gets the cheapest one that is free. Nothing may cover a thing or leave the
@@ -31,6 +31,15 @@ impl From<Area> for Shape {
             half,
             radius: 0.0,
         }
+    }
+}
+
+/// The left, the top, the width and the height of some words.
+pub(super) type Bounds = [f64; 4];
+
+impl From<Bounds> for Shape {
+    fn from([left, top, width, height]: Bounds) -> Self {
+        Area::new(left, top, width, height).into()
     }
 }
 
@@ -83,7 +92,7 @@ pub(super) enum Thing {
     Label(usize),
     Client(usize),
     Caption(usize),
-    /// A step's number, or the words that date a path.
+    /// A step's number, or any other words.
     Note,
 }
 
@@ -132,6 +141,18 @@ impl Floor {
         }
     }
 
+    /// A floor that ends only at two sides.
+    pub(super) fn between((left, right): (f64, f64)) -> Self {
+        const FAR: f64 = 1e6;
+        let mut floor = Self::new(Size {
+            width: right,
+            height: FAR,
+        });
+        floor.take([left - FAR, -FAR, FAR, 2.0 * FAR]);
+        floor.take([right, -FAR, FAR, 2.0 * FAR]);
+        floor
+    }
+
     pub(super) fn without_lines(&self) -> Self {
         Self {
             things: self.things.clone(),
@@ -145,6 +166,37 @@ impl Floor {
 
     pub(super) fn put(&mut self, thing: Thing, shape: Shape) {
         self.things.push((thing, shape));
+    }
+
+    /// Takes the room of words that have a fixed place.
+    pub(super) fn take(&mut self, shape: impl Into<Shape>) {
+        self.put(Thing::Note, shape.into());
+    }
+
+    /// Whether a shape covers nothing. It may touch its neighbours, as the lines of a text do.
+    pub(super) fn is_clear(&self, shape: impl Into<Shape>) -> bool {
+        let Shape { centre, half, .. } = shape.into();
+        let half = half - Point::new(0.01, 0.01);
+        let radius = 0.0;
+        let mut near = self.near(
+            Shape {
+                centre,
+                half,
+                radius,
+            },
+            0.001,
+        );
+        near.next().is_none()
+    }
+
+    /// Takes the first of some places that covers nothing. Without one, its words are left out.
+    pub(super) fn claim<Place: Into<Shape> + Copy>(
+        &mut self,
+        places: impl IntoIterator<Item = Place>,
+    ) -> Option<Place> {
+        let place = places.into_iter().find(|place| self.is_clear(*place))?;
+        self.take(place);
+        Some(place)
     }
 
     /// Takes a thing off the floor, and returns the room that it had.

@@ -1,0 +1,113 @@
+//! The entries that a server has deleted: a red frame on each place, and a remark behind the row.
+
+use quorumscope_core::view::change::{self, Deleted};
+use quorumscope_core::view::logs::{deletions, overwritten};
+use quorumscope_core::view::{ServerView, View};
+use quorumscope_core::zab::Pair;
+use quorumscope_core::zookeeper::Zxid;
+use yew::prelude::*;
+
+use super::heads::squeezed;
+use super::sheet::{SMALL, Sheet};
+use super::words::shortened;
+use crate::svg::lettering::width;
+use crate::svg::pen::{label, rect};
+
+/// A place whose entry is gone.
+pub(super) struct Loss {
+    pub(super) index: u64,
+    /// The operation that stood there. A run that plays does not remember it.
+    operation: Option<String>,
+}
+
+fn of_step<'a>(view: &'a View, server: &ServerView) -> &'a [Deleted] {
+    let log = change::of(view).and_then(|change| change.log(server.id));
+    log.map_or(&[], |log| &log.deleted)
+}
+
+/// What a step has deleted, or else what the server has just deleted. A committed write that is gone stays marked.
+pub(super) fn of(view: &View, server: &ServerView) -> Vec<Loss> {
+    let loss = |index, operation| Loss { index, operation };
+    let in_step = of_step(view, server).iter();
+    let mut losses: Vec<_> = in_step
+        .map(|old| loss(old.index, Some(old.operation.clone())))
+        .collect();
+    let committed = (overwritten(view).iter()).filter(|old| old.server == server.id);
+    losses.extend(committed.map(|old| loss(old.index, Some(old.write.to_string()))));
+    let recent = (deletions(view).iter()).find(|own| own.server == server.id);
+    if let Some(deletion) = recent.filter(|_| change::of(view).is_none()) {
+        // Under Zab a place goes away with its last copy, so the mark stands at the cut.
+        let places = deletion.kept + 1..=deletion.kept + deletion.places.clamp(1, MAX_PLACES);
+        losses.extend(places.map(|index| loss(index, None)));
+    }
+    losses.sort_by_key(|loss| loss.index);
+    losses.dedup_by_key(|loss| loss.index);
+    losses
+}
+
+/// No picture has more columns.
+const MAX_PLACES: u64 = 64;
+
+pub(super) fn has_any(view: &View) -> bool {
+    (view.servers.iter()).any(|server| !of(view, server).is_empty())
+}
+
+/// The zxid of a transaction that a step has deleted from its last log.
+pub(super) fn zxid_at(view: &View, index: u64) -> Option<Zxid> {
+    let mut deleted = view.servers.iter().flat_map(|own| of_step(view, own));
+    deleted.find(|old| old.index == index)?.zxid
+}
+
+/// The marks of a row. The remark is left out if it does not end before `limit`.
+pub(super) fn draw(view: &View, server: &ServerView, sheet: &Sheet, limit: f64) -> Html {
+    let (losses, size) = (of(view, server), SMALL * sheet.letters);
+    let is_taken = |index| index <= server.snapshot.base || server.entry(index).is_some();
+    let frame = |loss: &Loss| {
+        let column = sheet.column(loss.index)?;
+        let middle = [column.left + column.width / 2.0, sheet.cell / 2.0];
+        let is_empty = !is_taken(loss.index);
+        // Under Zab, the place may belong to another transaction by now, so the frame shrinks to a bar at the cut.
+        let is_bar = server.zab.is_some() && !(is_empty && loss.operation.is_some());
+        let wide = if is_bar { 0.5 } else { column.width };
+        let former = (loss.operation.as_ref().filter(|_| is_empty))
+            .and_then(|operation| shortened(operation, column.width, size));
+        Some(html! {
+            <g data-deleted={loss.operation.as_ref().map(|_| format!("{}:{}", server.id, loss.index))}>
+                { rect("deleted", [column.left, 0.0, wide, sheet.cell], 4.0) }
+                { for former.map(|text| squeezed(classes!("former"), &text, middle, size, column.width)) }
+            </g>
+        })
+    };
+    let end = losses.last().map_or(0, |last| last.index).max(server.last);
+    let left = sheet.left((end + 1).max(sheet.tail)) + 0.2 * size;
+    let shown: Vec<_> = losses.iter().filter(|own| sheet.shows(own.index)).collect();
+    let replaced = shown.iter().filter(|loss| is_taken(loss.index));
+    let former: Vec<_> = replaced.filter_map(|own| own.operation.clone()).collect();
+    let verb = if server.zab.is_some() { "cut" } else { "was" };
+    // Bold letters are wider than `width` says.
+    let room = (limit - left) / 1.1;
+    let remark = match (
+        &former[..],
+        server.entry(losses.first().map_or(0, |own| own.index - 1)),
+    ) {
+        _ if shown.is_empty() => None,
+        ([], Some(kept)) if let Some(zxid) = kept.zxid => {
+            Some(format!("cut back to {}", Pair(zxid))).filter(|text| width(text, size) <= room)
+        }
+        ([], _) => None,
+        ([only], _) => {
+            let rest = room - width("was ", size);
+            shortened(only, rest, size).map(|operation| format!("{verb} {operation}"))
+        }
+        (several, _) => {
+            Some(format!("{verb} {}", several.join(", "))).filter(|text| width(text, size) <= room)
+        }
+    };
+    let plain = (!shown.is_empty() && width("deleted", size) <= room).then(|| "deleted".to_owned());
+    html! {
+        <g class="losses" font-size={crate::svg::number::num(size).to_string()}>
+            { for losses.iter().filter_map(frame) }
+            { for remark.or(plain).map(|text| label("remark", left, sheet.cell / 2.0, &text)) }
+        </g>
+    }
+}

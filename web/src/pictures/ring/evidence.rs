@@ -1,0 +1,84 @@
+//! What stands beside the ring while a step rests: the list of its sends, and the key of the other marks.
+
+use std::rc::Rc;
+
+use quorumscope_core::spec::Ability;
+use quorumscope_core::view::View;
+use quorumscope_core::view::change::{self, Cargo, Change, Fate, Send};
+use yew::prelude::*;
+
+use super::change::{STYLES, of_step, shape};
+use super::geometry::{Point, Segment};
+use super::signs::{self, boxed};
+use crate::menus::offers::is_system;
+use crate::svg::pen::path;
+
+/// See [`Evidence`].
+#[derive(Properties)]
+pub(crate) struct EvidenceProps {
+    pub(crate) view: Rc<View>,
+    /// Whether steps are being shown, even if none rests now.
+    pub(crate) has_steps: bool,
+}
+
+/// Nothing but the step decides what is listed, because time stands still while it rests.
+impl PartialEq for EvidenceProps {
+    fn eq(&self, other: &Self) -> bool {
+        self.has_steps == other.has_steps && change::of(&self.view) == change::of(&other.view)
+    }
+}
+
+#[function_component]
+pub(crate) fn Evidence(props: &EvidenceProps) -> Html {
+    // The room stays once it was needed, or the ring would grow under the pointer when the reader takes over.
+    let has_room = use_mut_ref(|| false);
+    *has_room.borrow_mut() |= props.has_steps;
+    if !*has_room.borrow() {
+        return Html::default();
+    }
+    let step = of_step(&props.view);
+    let sends = step.iter().flat_map(|step| &step.sends).zip(STYLES);
+    html! {
+        <div class="evidence">
+            <div class="sends">{ for sends.map(|(own, style)| send(own, style)) }</div>
+            <p class="step-key">{ for step.map(|step| key(&props.view, step)) }</p>
+        </div>
+    }
+}
+
+fn send(send: &Send, (class, head): (&'static str, &'static str)) -> Html {
+    let is_open = (send.arrows.iter()).all(|arrow| arrow.fate != Fate::Arrived);
+    let is_refused = (send.arrows.iter()).all(|arrow| arrow.cargo == Cargo::Refusal);
+    let class = classes!(
+        class,
+        is_open.then_some("open"),
+        is_refused.then_some("refused")
+    );
+    let way = Segment::new(Point::new(-10.0, 0.0), Point::new(10.0, 0.0));
+    html! { <p class="change"><span {class}>{ boxed(shape(way, head)) }{ send.words() }</span></p> }
+}
+
+fn key(view: &View, step: &Change) -> Html {
+    let entry = |picture: Html, name: &str| html! { <span>{ picture }{ name }{ " " }</span> };
+    let signs = signs::of_step(view, step).map(|sign| entry(sign.picture(), sign.name));
+    let healed = (!step.healed.is_empty()).then(|| {
+        let line = path("healed", "M-10 0H10".to_owned());
+        entry(
+            boxed(html! { <g class="change">{ line }</g> }),
+            "healed link",
+        )
+    });
+    let era = match view.protocol.has(Ability::Slots) {
+        true => "ballot",
+        false => view.protocol.traits().term,
+    };
+    html! {
+        <>
+            if !is_system(view) {
+                <span>{ format!("number: {era} ") }</span>
+            }
+            { for healed }
+            { for signs }
+        </>
+    }
+}
