@@ -323,7 +323,7 @@ impl Program {
                 Step::Wait(span) if self.since + *span > now => {
                     return Want::Time(self.since + *span);
                 }
-                Step::Wait(_) => self.done(now),
+                Step::Wait(_) | Step::About(_) => self.done(now),
                 Step::Until { condition, within } => {
                     let deadline = self.since + within.unwrap_or(UNTIL_LIMIT);
                     if self.patience.holds(condition, place.seen()) {
@@ -375,7 +375,6 @@ impl Program {
                         text: text.clone(),
                     });
                 }
-                Step::About(_) => self.done(now),
                 Step::Say(text) => return Want::Say(Note::part(now, text)),
                 Step::Pause(card) => return Want::Wait(Waiting::Reader(card.clone())),
                 Step::Ask { question, choices } => {

@@ -247,10 +247,31 @@ fn exchange(stretch: &Stretch<'_>, message: &Message, end: &View) -> Vec<Send> {
     let is_refused = (replies.arrows.iter()).any(|reply| reply.cargo == super::Cargo::Refusal);
     let is_of_client = question.from.server().is_none();
     let needs_replies = asked.is_some() || is_election || is_refused || is_of_client;
+    let request = if needs_replies {
+        request
+    } else {
+        with_other_followers(stretch, question, request)
+    };
     let sends = [request]
         .into_iter()
         .chain(needs_replies.then_some(replies));
     sends.filter(|send| !send.arrows.is_empty()).collect()
+}
+
+/// A leader brings each follower up to date at its own time, so its entries to all of them count as one send.
+fn with_other_followers(stretch: &Stretch<'_>, message: &Message, mut send: Send) -> Send {
+    let trace = stretch.trace;
+    let is_stored = |other: &&Message| {
+        let arrival = other.receiver().filter(|at| stretch.moments.contains(at));
+        (other.from, other.kind) == (message.from, message.kind)
+            && arrival.is_some_and(|at| trace.moments[at].has(FactKind::Append))
+            && send.arrows.iter().all(|own| own.to != other.to)
+    };
+    let others = Send::of(trace, trace.messages.iter().filter(is_stored));
+    if (send.arrows.iter()).all(|own| own.cargo == super::Cargo::Replication) {
+        send.arrows.extend(others.arrows);
+    }
+    send
 }
 
 /// The send that `question` belongs to, and the replies to it.

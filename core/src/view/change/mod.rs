@@ -118,12 +118,14 @@ impl Change {
         let concerns_logs = logs.iter().any(|log| log.is_substantial) || stretch.compares_logs();
         let (before, after) = (&before.view, &after.view);
         let mut sends = evidence::sends(&stretch, subject, wait, headline, after);
-        // A message that is flying towards a cut must not look as if it got through.
-        for arrow in sends.iter_mut().flat_map(|send| &mut send.arrows) {
-            let is_open = matches!(arrow.fate, Fate::Unsent | Fate::OnItsWay);
-            if is_open && end.network().is_cut(arrow.from, arrow.to) {
-                arrow.fate = Fate::Blocked;
-            }
+        // No message must look as if it got through a cut.
+        let all = sends.iter_mut().flat_map(|send| &mut send.arrows);
+        for arrow in all.filter(|arrow| end.network().is_cut(arrow.from, arrow.to)) {
+            arrow.fate = match arrow.fate {
+                Fate::Unsent | Fate::OnItsWay => Fate::Blocked,
+                Fate::Arrived => Fate::BeforeCut,
+                other => other,
+            };
         }
         let arrows = || sends.iter().flat_map(|send| &send.arrows);
         let is_about_timers = arrows().all(|arrow| arrow.fate != Fate::Arrived)
@@ -149,6 +151,7 @@ impl Change {
             // Logs that differ decide who can win, and what the winner will have to repair.
             !tally.replaces_logs()
                 || !concerns_logs
+                    && !sends.is_empty()
                     && end_alike(before)
                     && arrows().all(|arrow| arrow.cargo != Cargo::Replication)
         });

@@ -9,7 +9,7 @@ use crate::raft::{self, CampaignFact, RaftFact, Role, StepDownReason, VoteRefusa
 use crate::sentence::listed;
 use crate::server::ServerRole;
 use crate::sim::{BodyKind, Fact};
-use crate::sorting::distinct;
+use crate::sorting::{SharedSort, distinct};
 use crate::view::View;
 use crate::view::causes::{Message, Moment, Naming, Trace};
 use crate::zab::{self, Pair, SyncMode};
@@ -19,8 +19,9 @@ use crate::zookeeper::FrameKind;
 const MAX_LETTERS: usize = 28;
 const VOTE_FOR_ME: &str = "vote for me";
 /// The words for each fate, in the order of the list. The ends of the messages follow them.
-const FATES: [(Fate, &str); 5] = [
+const FATES: [(Fate, &str); 6] = [
     (Fate::Arrived, ""),
+    (Fate::BeforeCut, "before the cut"),
     (Fate::Unsent, "about to go"),
     (Fate::OnItsWay, "on its way"),
     (Fate::Blocked, "blocked on its way"),
@@ -50,6 +51,8 @@ pub struct Arrow {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Fate {
     Arrived,
+    /// It has arrived, and its link was cut afterwards.
+    BeforeCut,
     /// Its sender waits for its disk first.
     Unsent,
     OnItsWay,
@@ -111,9 +114,9 @@ impl Send {
     }
 
     /// Its entry in the list beside the ring, such as `“stored” from S2 and S5`.
-    pub fn words(&self) -> String {
+    pub fn words<'a>(&'a self) -> String {
         // The picture shows the end that all arrows share, so the words name only the ends that differ.
-        let ends = |chosen: &dyn Fn(&Arrow) -> bool| {
+        let ends = |chosen: &dyn Fn(&'a Arrow) -> bool| {
             let chosen = self.arrows.iter().filter(|arrow| chosen(arrow));
             match &self.arrows[..] {
                 [only] => format!("from {} to {}", only.from, only.to),
@@ -123,13 +126,23 @@ impl Send {
                 _ => format!("from {}", names(chosen.map(|arrow| arrow.from))),
             }
         };
+        // The logs show which entries each follower has got, and the list has no room for all of them.
+        let carries_entries = (self.arrows.iter()).all(|arrow| arrow.cargo == Cargo::Replication);
+        let varies = carries_entries && distinct(self.arrows.iter().map(|own| &own.says)).len() > 2;
+        let content = |arrow: &'a Arrow| {
+            if varies {
+                "entries"
+            } else {
+                arrow.says.as_str()
+            }
+        };
         let mut clauses = Vec::new();
-        for says in distinct(self.arrows.iter().map(|arrow| &arrow.says)) {
+        for says in distinct(self.arrows.iter().map(content)) {
             let fates = FATES.into_iter().filter(|(fate, _)| {
-                (self.arrows.iter()).any(|arrow| (&arrow.says, arrow.fate) == (says, *fate))
+                (self.arrows.iter()).any(|arrow| (content(arrow), arrow.fate) == (says, *fate))
             });
             for (place, (fate, words)) in fates.enumerate() {
-                let ends = ends(&|arrow| (&arrow.says, arrow.fate) == (says, fate));
+                let ends = ends(&|arrow| (content(arrow), arrow.fate) == (says, fate));
                 clauses.push(match (place, fate) {
                     (0, Fate::Arrived) => format!("“{says}” {ends}"),
                     (0, _) => format!("“{says}” {words} {ends}"),
@@ -143,7 +156,9 @@ impl Send {
 
 /// `S2 and S5`, or the number of servers if they are many.
 fn names(ends: impl Iterator<Item = Endpoint>) -> String {
-    match &distinct(ends)[..] {
+    let mut ends = distinct(ends);
+    ends.shared_sort_by_key(|end| *end);
+    match &ends[..] {
         few @ ([_] | [_, _] | [_, _, _]) => listed(few),
         many => format!("{} servers", many.len()),
     }

@@ -199,7 +199,7 @@ fn a_new_leader_of_zab_shows_the_epochs() {
 #[cfg(feature = "zab")]
 fn a_write_under_zab_is_not_about_the_recovery_before_it() {
     let before = "protocol zab; servers 3|wait 1ms";
-    let (change, _) = change(before, "wait 1s; request S3; until S3 committed 1");
+    let (change, _) = change(before, "wait 1s; request S3; wait 100ms");
     assert!(!change.epochs.is_empty() && !change.is_about_recovery);
     assert_eq!(change.majority.map(|majority| majority.index), Some(1));
 }
@@ -247,4 +247,31 @@ fn the_marks_turn_the_old_logs_into_the_new_ones() {
         }
     }
     assert!(deletions >= 6, "{deletions}");
+}
+
+#[test]
+fn followers_that_catch_up_at_different_times_share_one_send() {
+    let before = "servers 5|timeout S1; until S1 committed 1 and caught up; crash S4; request S1; wait 100ms; crash S5; request S1; wait 100ms";
+    let (change, _) = change(before, "restart S4; wait 100ms; restart S5; until S5 log 3");
+    let [send] = &change.sends[..] else {
+        panic!("{:?}", sends(&change));
+    };
+    let receivers = send.arrows.iter().map(|own| own.to.to_string());
+    assert_eq!(receivers.collect::<Vec<_>>(), ["S5", "S4"]);
+}
+
+#[test]
+fn a_message_that_has_arrived_before_a_cut_says_so() {
+    let lines = "request S1; until S3 log 2; cut S1 S3; wait 1ms";
+    let mut player = Player::open("servers 3").unwrap();
+    player.run("timeout S1").unwrap();
+    player.run("until S1 committed 1 and caught up").unwrap();
+    let from = player.position();
+    for line in lines.split("; ") {
+        player.run(line).unwrap();
+    }
+    let change = player.change(from, player.position(), Subject::Entries);
+    let arrows = &change.sends[0].arrows;
+    let to_s3 = arrows.iter().find(|own| own.to == ServerId::new(3).into());
+    assert_eq!(to_s3.unwrap().fate, Fate::BeforeCut);
 }

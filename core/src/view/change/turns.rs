@@ -98,7 +98,7 @@ impl Turn {
         let words = match self {
             Self::Forgot(leader) => return Some(format!("forgets {leader}")),
             Self::Ignored(candidate) => return Some(format!("ignores {candidate}")),
-            Self::Violation => "violation seen here",
+            Self::Violation => "violation",
             Self::Crashed | Self::Campaigned | Self::Elected => return None,
             Self::Restarted => "restarts",
             Self::Added => "starts",

@@ -52,6 +52,12 @@ pub(super) fn has_any(view: &View) -> bool {
     (view.servers.iter()).any(|server| !of(view, server).is_empty())
 }
 
+/// Whether another entry of Raft or Paxos has taken the place of a deleted one.
+pub(super) fn is_any_replaced(view: &View) -> bool {
+    let mut servers = view.servers.iter().filter(|server| server.zab.is_none());
+    servers.any(|own| (of(view, own).iter()).any(|loss| own.entry(loss.index).is_some()))
+}
+
 /// The zxid of a transaction that a step has deleted from its last log.
 pub(super) fn zxid_at(view: &View, index: u64) -> Option<Zxid> {
     let mut deleted = view.servers.iter().flat_map(|own| of_step(view, own));

@@ -76,6 +76,7 @@ impl Mark {
                 return format!("its majority of {count}");
             }
             Self::Added => "new",
+            Self::Deleted if losses::is_any_replaced(view) => "replaces a deleted entry",
             Self::Deleted => "deleted",
             Self::Volatile => "not on disk yet",
             Self::Refused => "failed",

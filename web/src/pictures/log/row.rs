@@ -196,7 +196,7 @@ fn cell(
     let lines = words(view, server, entry, column, sheet, room);
     // Speech input finds a cell by the words that are drawn on it.
     let drawn = lines.join(" ");
-    let mut parts = lines.iter().flat_map(|line| line.split(" · "));
+    let mut parts = lines.iter().flat_map(|line| line.split(": "));
     if !parts.all(|part| name.contains(part.trim_end_matches('…'))) {
         name.extend([", shown as ", &drawn]);
     }
@@ -245,8 +245,8 @@ fn words(
     let Some(term) = term else {
         return operation.lines(room, size, most);
     };
-    // Without the dot, `2 x = 2` would read as an equation.
-    let beside = format!("{term} · ");
+    // Without the colon, `2 x = 2` would read as an equation.
+    let beside = format!("{term}: ");
     let rest = operation.lines(room - width(&beside, size), size, 1);
     match (operation.lines(room, size, 1), rest) {
         (below, rest) if most > 1 && below != rest => [vec![term], below].concat(),

@@ -17,8 +17,12 @@ use crate::svg::number::num;
 pub(super) const SMALL: f64 = 0.88;
 /// The height of a line at the head of a column.
 pub(super) const LINE: f64 = 1.15;
+/// The room for a crown and a name of two letters.
+const NAMES: f64 = 3.3;
 /// The narrowest column, which has room for a term.
 const SQUARE: f64 = 2.2;
+/// The same on a slide, whose letters are large.
+const SLIDE_SQUARE: f64 = 1.7;
 /// The narrowest column whose operation stands level above it.
 const WORDED: f64 = 3.1;
 /// The widest column of bookkeeping.
@@ -130,7 +134,9 @@ impl Room {
         let usual = ((span / self.column(has_records).0) as u64).max(3);
         let most = ((span / SQUARE) as u64).max(PINNED + 3);
         match self {
-            Self::Slide(..) if has_records || end > most => end.clamp(1, usual) + 1,
+            Self::Slide(..) if has_records || end as f64 * SLIDE_SQUARE > span => {
+                end.clamp(1, usual) + 1
+            }
             Self::Slide(..) => end.max(3) + 1,
             // A record means nothing without its words, and a figure has no room for slanted ones.
             _ if has_records => usual,
@@ -189,7 +195,14 @@ fn margin(view: &View, room: Room, letters: f64) -> [f64; 3] {
         Room::Slide(_, scale) => {
             let has_repairs = scale.holdings.contains(&Holding::Several);
             let is_used = has_epochs || scale.keys > 0 || has_repairs;
-            let whole = only(is_used && view.protocol.system().is_none(), MARGIN);
+            // The whole log matters more than anything beside it.
+            let spare = room.width() / letters - NAMES - scale.end as f64 * SQUARE;
+            let is_too_long = spare + scale.end as f64 * (SQUARE - SLIDE_SQUARE) < 0.0;
+            let has_room = spare >= MARGIN || is_too_long || has_epochs;
+            let whole = only(
+                is_used && has_room && view.protocol.system().is_none(),
+                MARGIN,
+            );
             let mut pairs = view.labels.applied_values().windows(2);
             let are_news = step.is_none_or(|step| step.majority.is_some())
                 || pairs.any(|pair| pair[0].1 != pair[1].1);
@@ -205,7 +218,7 @@ impl Sheet {
         let (scale, width) = (room.scale(), room.width());
         let rows = rows.max(scale.servers).max(1) as f64;
         let letters = room.letters(rows);
-        let names = if rows > 9.0 { 3.9 } else { 3.3 };
+        let names = NAMES + if rows > 9.0 { 0.6 } else { 0.0 };
         let [margin, epochs, applied] = margin(view, room, letters);
         let span = (width / letters - names - margin).max(SQUARE);
         let (end, has_records) = (end_of(view), view.protocol.system().is_some());

@@ -53,7 +53,7 @@ fn arrow(arrow: &Arrow, head: &'static str, layout: &Layout) -> Option<Html> {
     let lane = layout.lane(arrow.from, arrow.to)?;
     // A cut lies at the middle of a link.
     let (share, head) = match arrow.fate {
-        Fate::Arrived => (1.0, head),
+        Fate::Arrived | Fate::BeforeCut => (1.0, head),
         Fate::Unsent => (0.35, head),
         Fate::OnItsWay => (0.6, head),
         Fate::Blocked => (0.4, "M0 -6v12"),
@@ -61,7 +61,11 @@ fn arrow(arrow: &Arrow, head: &'static str, layout: &Layout) -> Option<Html> {
     };
     let class = classes!(
         "decides",
-        (arrow.fate != Fate::Arrived).then_some("open"),
+        match arrow.fate {
+            Fate::Arrived => None,
+            Fate::BeforeCut => Some("past"),
+            _ => Some("open"),
+        },
         (arrow.cargo == Cargo::Refusal).then_some("refused"),
     );
     let ends = format!("{}->{}", arrow.from, arrow.to);

@@ -35,6 +35,8 @@ pub(crate) struct Guest {
     told: u64,
     /// Whether what stands below is bad news.
     trouble: bool,
+    /// Whether its latest answer was stale.
+    is_stale: bool,
     name: String,
 }
 
@@ -97,13 +99,20 @@ impl Guest {
             }),
             told: client.told,
             trouble,
+            is_stale: last.is_some_and(|last| last.judgement() == Some(Judgement::Stale)),
             name,
         }
     }
 
-    /// Leaves out the caption in a step that is about somebody else.
+    /// Leaves out the caption in a step that is about somebody else, or whose list of sends has the same words.
     pub(super) fn in_step(mut self, step: Option<&Change>) -> Self {
-        if step.is_some_and(|step| !step.clients.contains(&self.id)) && !self.paused {
+        let Some(step) = step.filter(|_| !self.paused) else {
+            return self;
+        };
+        let mut arrows = step.sends.iter().flat_map(|send| &send.arrows);
+        let is_listed = arrows.any(|arrow| arrow.from == self.id.into());
+        if !step.clients.contains(&self.id) || is_listed && !self.is_stale && self.recipe.is_none()
+        {
             self.below.clear();
         }
         self

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorumscope_core::spec::Ability;
 use quorumscope_core::view::View;
-use quorumscope_core::view::change::{self, Cargo, Change, Fate, Send};
+use quorumscope_core::view::change::{self, Arrow, Cargo, Change, Fate, Send};
 use yew::prelude::*;
 
 use super::change::{STYLES, of_step, shape};
@@ -12,6 +12,9 @@ use super::geometry::{Point, Segment};
 use super::signs::{self, boxed};
 use crate::menus::offers::is_system;
 use crate::svg::pen::path;
+
+/// The line of an arrow in the list.
+const SAMPLE: Segment = Segment::new(Point::new(-10.0, 0.0), Point::new(10.0, 0.0));
 
 /// See [`Evidence`].
 #[derive(Properties)]
@@ -47,15 +50,22 @@ pub(crate) fn Evidence(props: &EvidenceProps) -> Html {
 }
 
 fn send(send: &Send, (class, head): (&'static str, &'static str)) -> Html {
-    let is_open = (send.arrows.iter()).all(|arrow| arrow.fate != Fate::Arrived);
+    let has_arrived = |arrow: &Arrow| matches!(arrow.fate, Fate::Arrived | Fate::BeforeCut);
+    let is_open = !send.arrows.iter().any(has_arrived);
     let is_refused = (send.arrows.iter()).all(|arrow| arrow.cargo == Cargo::Refusal);
     let class = classes!(
         class,
         is_open.then_some("open"),
-        is_refused.then_some("refused")
+        is_refused.then_some("refused"),
+        is_mixed(send).then_some("mixed"),
     );
-    let way = Segment::new(Point::new(-10.0, 0.0), Point::new(10.0, 0.0));
-    html! { <p class="change"><span {class}>{ boxed(shape(way, head)) }{ send.words() }</span></p> }
+    html! { <p class="change"><span {class}>{ boxed(shape(SAMPLE, head)) }{ send.words() }</span></p> }
+}
+
+/// Whether some of a send's arrows are refusals, and others are not.
+fn is_mixed(send: &Send) -> bool {
+    let refusals = (send.arrows.iter()).filter(|arrow| arrow.cargo == Cargo::Refusal);
+    (1..send.arrows.len()).contains(&refusals.count())
 }
 
 fn key(view: &View, step: &Change) -> Html {
@@ -68,6 +78,11 @@ fn key(view: &View, step: &Change) -> Html {
             "healed link",
         )
     });
+    let refusal = step.sends.iter().any(is_mixed).then(|| {
+        let arrow =
+            html! { <g class="change"><g class="refused">{ shape(SAMPLE, STYLES[0].1) }</g></g> };
+        entry(boxed(arrow), "refusal")
+    });
     let era = match view.protocol.has(Ability::Slots) {
         true => "ballot",
         false => view.protocol.traits().term,
@@ -77,6 +92,7 @@ fn key(view: &View, step: &Change) -> Html {
             if !is_system(view) {
                 <span>{ format!("number: {era} ") }</span>
             }
+            { for refusal }
             { for healed }
             { for signs }
         </>

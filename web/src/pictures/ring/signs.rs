@@ -395,7 +395,7 @@ pub(crate) fn marks_in(markup: &str) -> std::collections::BTreeSet<&str> {
         settled deaths burst cross messages message beat reply held tail halo body servers seat server voter term \
         name role quorum paused leader follower candidate looking have no open clients guest client letter below \
         trouble tripped connected connecting disconnected expired killed closed idle waiting starting primary backup transfers \
-        rests change first second third decides refused shaft turn bad has-cargo shade file-server title data rule token damaged";
+        rests change first second third decides past refused shaft turn bad has-cargo shade file-server title data rule token damaged";
 
     let attributes = markup.split("class=\"").skip(1);
     let lists = attributes.filter_map(|rest| rest.split('"').next());
