@@ -179,7 +179,7 @@ fn below(screen: &Screen, parts: Parts) -> Html {
             if FULL && parts.time {
                 <section class="room-time" role="group" aria-label="Time">
                     // The messages of several runs have nothing in common but their numbers.
-                    <ContextProvider<StepMessages> context={(screen.diagram.runs.len() == 1).then(|| StepMessages::of(&screen.view)).unwrap_or_default()}>
+                    <ContextProvider<StepMessages> context={if screen.diagram.runs.len() == 1 { StepMessages::of(&screen.view) } else { StepMessages::default() }}>
                         { for screen.diagram.runs.iter().map(|run| diagram::of_figure(run, screen.view.time, desk.light.clone(), on)) }
                     </ContextProvider<StepMessages>>
                 </section>

@@ -48,6 +48,16 @@ pub enum Subject {
     Client(ClientId),
 }
 
+impl Subject {
+    /// Whether it says what to look for, and not where.
+    pub(super) const fn is_named(self) -> bool {
+        matches!(
+            self,
+            Self::Election | Self::Entries | Self::Phase(_) | Self::Client(_)
+        )
+    }
+}
+
 impl From<NamedSubject> for Subject {
     fn from(named: NamedSubject) -> Self {
         match named {

@@ -34,6 +34,8 @@ use crate::zab::Phase;
 
 /// How many places at the end of the logs are compared. No picture shows more.
 const PLACES: u64 = 64;
+/// How many moments at a time the search for a named subject goes back before its step.
+const LOOK_BACK: usize = 8;
 
 /// The difference that a stretch of a run has made.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -118,6 +120,13 @@ impl Change {
         let concerns_logs = logs.iter().any(|log| log.is_substantial) || stretch.compares_logs();
         let (before, after) = (&before.view, &after.view);
         let mut sends = evidence::sends(&stretch, subject, wait, headline, after);
+        // A sentence may tell an election or a phase whose messages have arrived during the step before.
+        let mut earlier = stretch.clone();
+        while sends.is_empty() && subject.is_named() && earlier.moments.start > 0 {
+            // The nearest exchange is meant, so the search goes back a little at a time.
+            earlier.moments.start = earlier.moments.start.saturating_sub(LOOK_BACK);
+            sends = evidence::sends(&earlier, subject, None, headline, after);
+        }
         // No message must look as if it got through a cut.
         let all = sends.iter_mut().flat_map(|send| &mut send.arrows);
         for arrow in all.filter(|arrow| end.network().is_cut(arrow.from, arrow.to)) {

@@ -199,7 +199,7 @@ fn a_new_leader_of_zab_shows_the_epochs() {
 #[cfg(feature = "zab")]
 fn a_write_under_zab_is_not_about_the_recovery_before_it() {
     let before = "protocol zab; servers 3|wait 1ms";
-    let (change, _) = change(before, "wait 1s; request S3; wait 100ms");
+    let (change, _) = change(before, "wait 1s; request S3; until message COMMIT");
     assert!(!change.epochs.is_empty() && !change.is_about_recovery);
     assert_eq!(change.majority.map(|majority| majority.index), Some(1));
 }

@@ -145,13 +145,11 @@ pub(super) fn squeezed(class: Classes, text: &str, [x, y]: [f64; 2], size: f64, 
 pub(super) fn heads(view: &View, sheet: &Sheet) -> Html {
     let (size, has_zxids) = (SMALL * sheet.letters, view.protocol.traits().zxids);
     let y = sheet.top - 0.7 * sheet.letters;
-    let name = |column: &Column| match column.head.zxid {
-        Some(zxid) => Some(Pair(zxid).to_string()),
-        None => {
-            let is_coming = !matches!(sheet.room, Room::Slide(..)) && !has_zxids;
-            let is_used = view.servers.iter().any(|own| own.last >= column.index);
-            (is_coming || is_used && !has_zxids).then(|| column.index.to_string())
-        }
+    let name = |column: &Column| {
+        let is_used = view.servers.iter().any(|own| own.last >= column.index);
+        let has_index = !has_zxids && (is_used || !matches!(sheet.room, Room::Slide(..)));
+        let zxid = column.head.zxid.map(|zxid| Pair(zxid).to_string());
+        zxid.or_else(|| has_index.then(|| column.index.to_string()))
     };
     // If the columns are too narrow, only every second or third shows its number.
     let crowding = |own: &Column| Some(width(&name(own)?, size) / (SQUEEZE * own.width));

@@ -11,6 +11,7 @@ use super::heads::squeezed;
 use super::sheet::{SMALL, Sheet};
 use super::words::shortened;
 use crate::svg::lettering::width;
+use crate::svg::number::num;
 use crate::svg::pen::{label, rect};
 
 /// A place whose entry is gone.
@@ -67,11 +68,10 @@ pub(super) fn zxid_at(view: &View, index: u64) -> Option<Zxid> {
 /// The marks of a row. The remark is left out if it does not end before `limit`.
 pub(super) fn draw(view: &View, server: &ServerView, sheet: &Sheet, limit: f64) -> Html {
     let (losses, size) = (of(view, server), SMALL * sheet.letters);
-    let is_taken = |index| index <= server.snapshot.base || server.entry(index).is_some();
     let frame = |loss: &Loss| {
         let column = sheet.column(loss.index)?;
         let middle = [column.left + column.width / 2.0, sheet.cell / 2.0];
-        let is_empty = !is_taken(loss.index);
+        let is_empty = !is_taken(server, loss.index);
         // Under Zab, the place may belong to another transaction by now, so the frame shrinks to a bar at the cut.
         let is_bar = server.zab.is_some() && !(is_empty && loss.operation.is_some());
         let wide = if is_bar { 0.5 } else { column.width };
@@ -79,41 +79,55 @@ pub(super) fn draw(view: &View, server: &ServerView, sheet: &Sheet, limit: f64) 
             .and_then(|operation| shortened(operation, column.width, size));
         Some(html! {
             <g data-deleted={loss.operation.as_ref().map(|_| format!("{}:{}", server.id, loss.index))}>
-                { rect("deleted", [column.left, 0.0, wide, sheet.cell], 4.0) }
+                // A frame inside a snapshot would mark what the snapshot holds.
+                if loss.index > server.snapshot.base {
+                    { rect("deleted", [column.left, 0.0, wide, sheet.cell], 4.0) }
+                }
                 { for former.map(|text| squeezed(classes!("former"), &text, middle, size, column.width)) }
             </g>
         })
     };
-    let end = losses.last().map_or(0, |last| last.index).max(server.last);
-    let left = sheet.left((end + 1).max(sheet.tail)) + 0.2 * size;
     let shown: Vec<_> = losses.iter().filter(|own| sheet.shows(own.index)).collect();
-    let replaced = shown.iter().filter(|loss| is_taken(loss.index));
-    let former: Vec<_> = replaced.filter_map(|own| own.operation.clone()).collect();
-    let verb = if server.zab.is_some() { "cut" } else { "was" };
+    let end = shown.last().map_or(0, |last| last.index).max(server.last);
+    let left = sheet.left((end + 1).max(sheet.tail)) + 0.2 * size;
     // Bold letters are wider than `width` says.
-    let room = (limit - left) / 1.1;
-    let remark = match (
-        &former[..],
-        server.entry(losses.first().map_or(0, |own| own.index - 1)),
-    ) {
-        _ if shown.is_empty() => None,
-        ([], Some(kept)) if let Some(zxid) = kept.zxid => {
-            Some(format!("cut back to {}", Pair(zxid))).filter(|text| width(text, size) <= room)
-        }
-        ([], _) => None,
-        ([only], _) => {
-            let rest = room - width("was ", size);
-            shortened(only, rest, size).map(|operation| format!("{verb} {operation}"))
-        }
-        (several, _) => {
-            Some(format!("{verb} {}", several.join(", "))).filter(|text| width(text, size) <= room)
-        }
-    };
-    let plain = (!shown.is_empty() && width("deleted", size) <= room).then(|| "deleted".to_owned());
+    let remark = remark(server, &shown, (limit - left) / 1.1, size);
     html! {
-        <g class="losses" font-size={crate::svg::number::num(size).to_string()}>
+        <g class="losses" font-size={num(size).to_string()}>
             { for losses.iter().filter_map(frame) }
-            { for remark.or(plain).map(|text| label("remark", left, sheet.cell / 2.0, &text)) }
+            { for remark.map(|text| label("remark", left, sheet.cell / 2.0, &text)) }
         </g>
     }
+}
+
+fn is_taken(server: &ServerView, index: u64) -> bool {
+    index <= server.snapshot.base || server.entry(index).is_some()
+}
+
+/// As much as fits into `room` about the entries that are gone. It names their places, unless it stands beside the only one.
+fn remark(server: &ServerView, losses: &[&Loss], room: f64, size: f64) -> Option<String> {
+    let (first, last) = (losses.first()?.index, losses.last()?.index);
+    let replaced = losses.iter().filter(|loss| is_taken(server, loss.index));
+    let former: Vec<_> = replaced.filter_map(|own| own.operation.clone()).collect();
+    let places = match last - first {
+        _ if server.zab.is_some() => String::new(),
+        0 if last >= server.last => String::new(),
+        0 => format!("#{first} "),
+        _ => format!("#{first}–{last} "),
+    };
+    let verb = if server.zab.is_some() { "lost" } else { "was" };
+    let begins = format!("{places}{verb} ");
+    let told = match &former[..] {
+        [] => (server.entry(first - 1).and_then(|kept| kept.zxid))
+            .map(|zxid| format!("cut back to {}", Pair(zxid))),
+        [only] => shortened(only, room - width(&begins, size), size).map(|own| begins + &own),
+        several => Some(begins + &several.join(", ")),
+    };
+    let plain = if is_taken(server, first) && server.zab.is_none() {
+        format!("{places}replaced")
+    } else {
+        "deleted".to_owned()
+    };
+    let mut forms = told.into_iter().chain([plain]);
+    forms.find(|text| width(text, size) <= room)
 }

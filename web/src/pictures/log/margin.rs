@@ -27,7 +27,7 @@ fn among_epochs(sheet: &Sheet, share: f64) -> f64 {
 
 /// The middle of the applied values.
 fn middle_of_values(sheet: &Sheet) -> f64 {
-    sheet.right + (sheet.applied + GAP * sheet.letters) / 2.0
+    sheet.right + f64::midpoint(sheet.applied, GAP * sheet.letters)
 }
 
 pub(super) fn heads(sheet: &Sheet) -> Html {

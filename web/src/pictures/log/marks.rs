@@ -156,20 +156,32 @@ pub(super) fn key(view: &View, sheet: &Sheet) -> Html {
     // While a run plays, its three usual marks come and go too quickly for a key to follow them.
     if change::of(view).is_none() && view.protocol.system().is_none() {
         drawn.extend([Mark::Committed, Mark::Open]);
-        drawn.extend(matches!(sheet.room, Room::Pane(_)).then_some(Mark::Stored));
+        let is_inferred = view.protocol.traits().zxids && view.leader().is_none();
+        let has_stored = matches!(sheet.room, Room::Pane(_)) && !is_inferred;
+        drawn.extend(has_stored.then_some(Mark::Stored));
     }
     for server in &view.servers {
         let entries = of_row(view, server, sheet).into_iter();
         drawn.extend(entries.flat_map(|(_, marks)| marks));
         let losses = losses::of(view, server);
-        let is_shown = losses.iter().any(|loss| sheet.shows(loss.index));
+        let is_shown = (losses.iter())
+            .any(|loss| sheet.shows(loss.index) && loss.index > server.snapshot.base);
         drawn.extend(is_shown.then_some(Mark::Deleted));
         drawn.extend(has_new_snapshot(view, server).then_some(Mark::Added));
     }
-    let marks = Mark::ALL.into_iter().filter(|mark| drawn.contains(mark));
+    let mut marks: Vec<_> = Mark::ALL
+        .into_iter()
+        .filter(|mark| drawn.contains(mark))
+        .collect();
+    // A figure has one line, whose end a phone may hide, so the rarer marks come first.
+    if matches!(sheet.room, Room::Figure(_)) {
+        let usual = |mark: &&Mark| matches!(mark, Mark::Committed | Mark::Open);
+        let count = marks.iter().take_while(usual).count();
+        marks.rotate_left(count);
+    }
     let entry =
         |mark: Mark| html! { <span><i class={mark.class()}></i>{ mark.words(view) }{ " " }</span> };
-    marks.map(entry).collect()
+    marks.into_iter().map(entry).collect()
 }
 
 pub(super) fn has_new_snapshot(view: &View, server: &ServerView) -> bool {

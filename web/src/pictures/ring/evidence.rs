@@ -83,9 +83,10 @@ fn key(view: &View, step: &Change) -> Html {
             html! { <g class="change"><g class="refused">{ shape(SAMPLE, STYLES[0].1) }</g></g> };
         entry(boxed(arrow), "refusal")
     });
-    let era = match view.protocol.has(Ability::Slots) {
-        true => "ballot",
-        false => view.protocol.traits().term,
+    let era = if view.protocol.has(Ability::Slots) {
+        "ballot"
+    } else {
+        view.protocol.traits().term
     };
     html! {
         <>

@@ -148,6 +148,9 @@ impl Face {
     /// The server's label: its role, or under Zab its phase until broadcast begins. A follower that is not a voter is
     /// labelled with its standing instead, such as `learner`.
     fn says(&self, is_brief: bool) -> Cow<'static, str> {
+        if is_brief && self.turn == Some(Turn::SteppedDown) {
+            return "ex-leader".into();
+        }
         if let Some(words) = self.turn.and_then(Turn::label) {
             return words.into();
         }
@@ -308,7 +311,7 @@ pub(crate) fn ServerNode(props: &ServerNodeProps) -> Html {
                 <circle class="body" r={num(if face.standing.votes() { FACE } else { MUTE }).to_string()} />
                 { marks(face, props.scale) }
             </g>
-            { label(face, spot) }
+            { label(face, spot, props.scale) }
         </g>
     }
 }
@@ -384,27 +387,41 @@ fn rim(face: &Face, by: ServerId, bearing: f64, answer: Answer, scale: f64) -> H
 }
 
 /// Name, role and the count of a candidate, outside.
-fn label(face: &Face, spot: &Spot) -> Html {
+fn label(face: &Face, spot: &Spot, scale: f64) -> Html {
     let label = spot.label;
-    let (x, y) = (num(label.at.x).to_string(), num(label.at.y).to_string());
-    let line = num(LINE).to_string();
+    // Above its server, the name takes the second line. On the first, it might stand nearer to a neighbour.
+    let is_above = label.words != Words::Name && label.at.y < -FACE * scale - 0.25 * LINE;
+    let (name, first, second) = if is_above {
+        (LINE, -LINE, 2.0 * LINE)
+    } else {
+        (0.0, LINE, LINE)
+    };
+    let (x, y) = (
+        num(label.at.x).to_string(),
+        num(label.at.y + name).to_string(),
+    );
     // A line says as much as its room holds.
-    let below = |class: &'static str, size: f64, long: &str, brief: &str| {
+    let below = |class: &'static str, size: f64, long: &str, brief: &str, down: f64| {
         let text = if width(long, size) <= label.width {
             long.to_owned()
         } else {
             elide(brief, label.width, size)
         };
-        html! { <tspan {class} x={x.clone()} dy={line.clone()}>{ text }</tspan> }
+        html! { <tspan {class} x={x.clone()} dy={num(down).to_string()}>{ text }</tspan> }
     };
     let class = match face.turn {
         Some(Turn::Violation | Turn::Crashed | Turn::Paused | Turn::Wiped) => "role turn bad",
         Some(_) => "role turn",
         None => "role",
     };
-    let role = || below(class, ROLE, &face.says(false), &face.says(true));
+    let role = || below(class, ROLE, &face.says(false), &face.says(true), first);
     let count = face.count(false).zip(face.count(true));
-    let count = count.map(|(long, brief)| below("quorum", COUNT, &long, &brief));
+    let down = if label.words == Words::All {
+        second
+    } else {
+        first
+    };
+    let count = count.map(|(long, brief)| below("quorum", COUNT, &long, &brief, down));
     let rest = match label.words {
         Words::Name => Html::default(),
         // A vote of Zab says why its candidate wins, and the rim has the count anyway.

@@ -9,6 +9,7 @@ use crate::pictures::floor::{Floor, Offer, Shape, Thing};
 const SERVER: f64 = 600.0;
 const CLIENT: f64 = 300.0;
 const NAME: f64 = 15.0;
+const OWN_NAME: f64 = 80.0;
 const LINK: f64 = 150.0;
 
 impl Layout {
@@ -42,7 +43,9 @@ impl Layout {
                 |centre, side: f64| area.overlap(Area::around(centre, side, side)) / side / side;
             let servers = self.servers.iter().map(|spot| {
                 let hides_name = area.overlap(spot.label.area(spot.at)) > 0.0;
-                SERVER * share(spot.at, 2.0 * TIMER * self.scale()) + NAME * f64::from(hides_name)
+                // Without its own server's name, a bar would seem to belong to a neighbour.
+                let name = if spot.at == at { OWN_NAME } else { NAME };
+                SERVER * share(spot.at, 2.0 * TIMER * self.scale()) + name * f64::from(hides_name)
             });
             let clients = self.clients.iter().map(|own| CLIENT * share(own.at, 32.0));
             servers.chain(clients).sum()

@@ -50,7 +50,7 @@ fn the_slides_of_a_repair_show_votes_and_a_lost_entry_at_one_scale_without_heart
     });
     // The logs differ in the second election, so they keep their room.
     assert_eq!(tallies, ["Votes in term 1"]);
-    assert_eq!(struck, ["was x = 1"]);
+    assert_eq!(struck, ["#2 was x = 1"]);
     places.dedup();
     assert_eq!(places.len(), 1, "{places:?}");
 }
