@@ -94,8 +94,7 @@ pub fn is_bookkeeping(view: &View, server: ServerId, entry: &EntryView) -> bool 
 
 /// The entries at a place, with their servers. A hole of Multi-Paxos is none.
 pub fn entries_at(view: &View, index: u64) -> impl Iterator<Item = (ServerId, &EntryView)> {
-    let entries = (view.servers.iter()).filter_map(move |own| Some((own.id, own.entry(index)?)));
-    entries.filter(|(_, entry)| entry.kind != EntryKind::Hole)
+    (view.servers.iter()).filter_map(move |own| Some((own.id, own.entry(index)?)))
 }
 
 pub fn holding(view: &View, index: u64) -> Holding {
@@ -113,6 +112,9 @@ pub fn holding(view: &View, index: u64) -> Holding {
         Holding::Several
     } else if is_bookkeeping(view, server, entry) {
         Holding::Bookkeeping
+    } else if versions(view, index).len() > 1 {
+        // A label leaves out too much to prove that two entries are the same write.
+        Holding::Several
     } else {
         Holding::Operation
     }

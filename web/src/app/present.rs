@@ -84,7 +84,7 @@ pub(super) fn page(screen: &Screen, model: &Model, lecture: &Lecture) -> Html {
     let says = (desk.menu.as_ref()).and_then(|menu| explained(&shown.view, &menu.target));
     let has_choice = offers::has_cards(&screen.view) && lecture.picture(model).is_none();
     let ring = ring_view(screen);
-    let servers = screen.change.scale().map_or(0, |scale| scale.servers);
+    let scale = screen.change.scale().unwrap_or_default();
     let other_view = has_choice.then_some(!desk.in_clients_view);
     html! {
         <Scaled {class} {pane} root={screen.root.clone()}>
@@ -98,7 +98,7 @@ pub(super) fn page(screen: &Screen, model: &Model, lecture: &Lecture) -> Html {
             <section class="room-stage" aria-label="Cluster">
                 <ContextProvider<Fixed<Ticker>> context={screen.ticker.clone()}>
                     <Stage view={ring.clone()} selected={desk.selected.clone()} lit={desk.light.clone()}
-                        playing={model.playback.playing} {servers} on={screen.on_intent[0].clone()} />
+                        playing={model.playback.playing} cast={(scale.servers, scale.clients)} on={screen.on_intent[0].clone()} />
                 </ContextProvider<Fixed<Ticker>>>
             </section>
             <Evidence view={ring} has_steps=true />

@@ -7,7 +7,7 @@ use quorumscope_core::ids::ClientId;
 use quorumscope_core::time::{Duration, Time};
 use quorumscope_core::view::change::{self, Change, Subject};
 use quorumscope_core::view::logs::{Holding, holding};
-use quorumscope_core::view::{EntryKind, PathView, Scope, View};
+use quorumscope_core::view::{PathView, Scope, View};
 
 use super::log_window::end_of;
 use super::model::Model;
@@ -97,9 +97,10 @@ pub(crate) struct Scale {
     pub(crate) keys: usize,
     /// The most that each of the first places ever holds.
     pub(crate) holdings: [Holding; PLACES],
-    /// The number of servers at the end.
+    /// The numbers of servers and clients at the end.
     pub(crate) servers: usize,
-    /// Whether a log ever has a change of members among those places.
+    pub(crate) clients: usize,
+    /// Whether the members ever change.
     pub(crate) reconfigures: bool,
     /// Whether Zab loses its first leader.
     pub(crate) recovers: bool,
@@ -116,8 +117,6 @@ impl Scale {
         for (index, most) in (1..).zip(&mut self.holdings) {
             *most = holding(&view, index).max(*most);
         }
-        let mut entries = view.servers.iter().flat_map(|server| &server.log);
-        self.reconfigures |= entries.any(|entry| entry.kind == EntryKind::Configuration);
         view
     }
 }
@@ -157,16 +156,23 @@ impl Source {
             elects: steps.is_empty(),
             ..Scale::default()
         };
+        let mut members = Vec::new();
         // A repair may shorten the logs, but a long lecture has more entries than any scale shows.
         for step in steps.iter().take(MAX_MEASURED) {
             walker.go_to(step.at);
-            scale.elects |= change::recovers(&scale.widen(&walker));
+            let view = scale.widen(&walker);
+            scale.elects |= change::recovers(&view);
+            // A new server's first list of members is only its way to find the others.
+            let informed = view.servers.into_iter().filter(|server| server.last > 0);
+            members
+                .extend(informed.map(|own| (own.configuration.voters, own.configuration.learners)));
         }
         walker.go_live();
         let mut view = scale.widen(&walker);
         walker.add_grid(&mut view, None);
         scale.keys = view.labels.applied_keys();
-        scale.servers = view.servers.len();
+        (scale.servers, scale.clients) = (view.servers.len(), view.clients.len());
+        scale.reconfigures = members.windows(2).any(|pair| pair[0] != pair[1]);
         scale.recovers = (walker.recovery())
             .is_some_and(|latest| latest.epoch.is_none_or(|epoch| epoch.number() > 1));
         self.scale = Some((branch, scale));

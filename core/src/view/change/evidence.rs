@@ -40,8 +40,10 @@ pub enum Subject {
     Event(EventId),
     /// An election, whoever wins it.
     Election,
-    /// What has become of some entries.
+    /// What has last become of some entries, even before the step.
     Entries,
+    /// What has become of the latest writes within the step.
+    Writes,
     /// A phase of Zab's recovery.
     Phase(Phase),
     /// The latest news of a client.
@@ -174,6 +176,9 @@ pub(super) fn sends(
         Subject::Client(client) => (stretch.moments.clone())
             .rfind(|at| trace.moments[*at].at == Some(client.into()) && is_news(trace, *at)),
         Subject::Entries => stretch.latest(&OF_ENTRIES),
+        // A write that the leader has only just taken has no messages yet, and those of an earlier one would mislead.
+        Subject::Writes if end.labels.has_unsent_write() => None,
+        Subject::Writes => stretch.latest(&OF_ENTRIES),
     };
     let Some(moment) = moment else {
         return Vec::new();

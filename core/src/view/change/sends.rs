@@ -18,7 +18,7 @@ use crate::zookeeper::FrameKind;
 /// The most letters of a client's request or answer.
 const MAX_LETTERS: usize = 28;
 const VOTE_FOR_ME: &str = "vote for me";
-/// The words for each fate, in the order of the list. The ends of the messages follow them.
+/// The words for each fate, in the order of the list. Most precede the ends of the messages.
 const FATES: [(Fate, &str); 6] = [
     (Fate::Arrived, ""),
     (Fate::BeforeCut, "before the cut"),
@@ -145,6 +145,8 @@ impl Send {
                 let ends = ends(&|arrow| (content(arrow), arrow.fate) == (says, fate));
                 clauses.push(match (place, fate) {
                     (0, Fate::Arrived) => format!("“{says}” {ends}"),
+                    (0, Fate::BeforeCut) => format!("“{says}” {ends} {words}"),
+                    (_, Fate::BeforeCut) => format!("{ends} {words}"),
                     (0, _) => format!("“{says}” {words} {ends}"),
                     _ => format!("{words} {ends}"),
                 });

@@ -134,6 +134,11 @@ impl Labels {
         value.into_iter().chain(client).collect()
     }
 
+    /// Whether both know the same of their entries. Two branches may have entries with one label and different values.
+    pub fn has_same_entries(&self, other: &Self) -> bool {
+        self.grid.cells == other.grid.cells && self.refusals == other.refusals
+    }
+
     /// The data that a server's entry writes for a client, in quotes.
     pub fn entry_value(&self, server: ServerId, index: u64) -> Option<String> {
         self.cell(server, index)?.data.as_ref().map(quoted)

@@ -167,7 +167,7 @@ impl<'a> Run<'a> {
 
 fn subject(row: &Row<'_>) -> Subject {
     match &row.topic {
-        Topic::Writes(own) if !matches!(own.fate, Fate::Open(_)) => Subject::Entries,
+        Topic::Writes(_) => Subject::Writes,
         Topic::Reconnections(_) => Subject::Situation,
         Topic::Moments(group) if group.last.fact.gist().kind == FactKind::Connection => {
             Subject::Situation

@@ -23,7 +23,7 @@ pub(super) struct Head {
     pub(super) holding: Holding,
     /// The operation, unless the servers differ in it.
     operation: Option<Operation>,
-    zxid: Option<Zxid>,
+    pub(super) zxid: Option<Zxid>,
     differs: bool,
     /// The error with which its committed entry was applied.
     pub(super) refusal: Option<&'static str>,
@@ -134,7 +134,7 @@ pub(super) fn differs(view: &View, index: u64) -> bool {
 /// A text round `x` whose letters get narrower if it is wider than `room`.
 pub(super) fn squeezed(class: Classes, text: &str, [x, y]: [f64; 2], size: f64, room: f64) -> Html {
     // Bold letters are wider than `width` says.
-    let length = (1.1 * width(text, size) > room).then(|| num(room).to_string());
+    let length = (1.1 * width(text, size) > room).then(|| num(room.max(1.0)).to_string());
     html! {
         <text {class} x={num(x).to_string()} y={num(y).to_string()} text-anchor="middle" font-size={num(size).to_string()}
             lengthAdjust={length.as_ref().map(|_| "spacingAndGlyphs")} textLength={length}>{ text }</text>

@@ -19,6 +19,15 @@ pub(super) struct Loss {
     pub(super) index: u64,
     /// The operation that stood there. A run that plays does not remember it.
     operation: Option<String>,
+    zxid: Option<Zxid>,
+}
+
+impl Loss {
+    /// Whether its place is free to show it. Under Zab, the column may belong to another transaction by now.
+    fn has_place(&self, server: &ServerView, sheet: &Sheet) -> bool {
+        let column = sheet.column(self.index);
+        !is_taken(server, self.index) && column.is_some_and(|own| own.head.zxid == self.zxid)
+    }
 }
 
 fn of_step<'a>(view: &'a View, server: &ServerView) -> &'a [Deleted] {
@@ -28,10 +37,17 @@ fn of_step<'a>(view: &'a View, server: &ServerView) -> &'a [Deleted] {
 
 /// What a step has deleted, or else what the server has just deleted. A committed write that is gone stays marked.
 pub(super) fn of(view: &View, server: &ServerView) -> Vec<Loss> {
-    let loss = |index, operation| Loss { index, operation };
+    let loss = |index, operation| Loss {
+        index,
+        operation,
+        zxid: None,
+    };
     let in_step = of_step(view, server).iter();
     let mut losses: Vec<_> = in_step
-        .map(|old| loss(old.index, Some(old.operation.clone())))
+        .map(|old| Loss {
+            zxid: old.zxid,
+            ..loss(old.index, Some(old.operation.clone()))
+        })
         .collect();
     let committed = (overwritten(view).iter()).filter(|old| old.server == server.id);
     losses.extend(committed.map(|old| loss(old.index, Some(old.write.to_string()))));
@@ -71,8 +87,8 @@ pub(super) fn draw(view: &View, server: &ServerView, sheet: &Sheet, limit: f64) 
     let frame = |loss: &Loss| {
         let column = sheet.column(loss.index)?;
         let middle = [column.left + column.width / 2.0, sheet.cell / 2.0];
-        let is_empty = !is_taken(server, loss.index);
-        // Under Zab, the place may belong to another transaction by now, so the frame shrinks to a bar at the cut.
+        let is_empty = loss.has_place(server, sheet);
+        // Under Zab, a frame round another transaction's place would mislead, so it shrinks to a bar at the cut.
         let is_bar = server.zab.is_some() && !(is_empty && loss.operation.is_some());
         let wide = if is_bar { 0.5 } else { column.width };
         let former = (loss.operation.as_ref().filter(|_| is_empty))
@@ -91,7 +107,7 @@ pub(super) fn draw(view: &View, server: &ServerView, sheet: &Sheet, limit: f64) 
     let end = shown.last().map_or(0, |last| last.index).max(server.last);
     let left = sheet.left((end + 1).max(sheet.tail)) + 0.2 * size;
     // Bold letters are wider than `width` says.
-    let remark = remark(server, &shown, (limit - left) / 1.1, size);
+    let remark = remark(server, &shown, sheet, (limit - left) / 1.1);
     html! {
         <g class="losses" font-size={num(size).to_string()}>
             { for losses.iter().filter_map(frame) }
@@ -105,10 +121,16 @@ fn is_taken(server: &ServerView, index: u64) -> bool {
 }
 
 /// As much as fits into `room` about the entries that are gone. It names their places, unless it stands beside the only one.
-fn remark(server: &ServerView, losses: &[&Loss], room: f64, size: f64) -> Option<String> {
-    let (first, last) = (losses.first()?.index, losses.last()?.index);
-    let replaced = losses.iter().filter(|loss| is_taken(server, loss.index));
-    let former: Vec<_> = replaced.filter_map(|own| own.operation.clone()).collect();
+fn remark(server: &ServerView, losses: &[&Loss], sheet: &Sheet, room: f64) -> Option<String> {
+    let (cut, size) = (losses.first()?.index, SMALL * sheet.letters);
+    let replaced = losses.iter().filter(|loss| !loss.has_place(server, sheet));
+    let former: Vec<_> = (replaced.clone())
+        .filter_map(|own| own.operation.clone())
+        .collect();
+    let mut indices = replaced.map(|loss| loss.index);
+    let is_replaced = indices.clone().next().is_some();
+    let first = indices.next().unwrap_or(cut);
+    let last = indices.next_back().unwrap_or(first);
     let places = match last - first {
         _ if server.zab.is_some() => String::new(),
         0 if last >= server.last => String::new(),
@@ -118,12 +140,14 @@ fn remark(server: &ServerView, losses: &[&Loss], room: f64, size: f64) -> Option
     let verb = if server.zab.is_some() { "lost" } else { "was" };
     let begins = format!("{places}{verb} ");
     let told = match &former[..] {
-        [] => (server.entry(first - 1).and_then(|kept| kept.zxid))
+        [] => (server.entry(cut - 1).and_then(|kept| kept.zxid))
             .map(|zxid| format!("cut back to {}", Pair(zxid))),
-        [only] => shortened(only, room - width(&begins, size), size).map(|own| begins + &own),
+        [only] => shortened(only, room - width(&begins, size), size)
+            .filter(|own| !own.contains('…'))
+            .map(|own| begins + &own),
         several => Some(begins + &several.join(", ")),
     };
-    let plain = if is_taken(server, first) && server.zab.is_none() {
+    let plain = if is_replaced && server.zab.is_none() {
         format!("{places}replaced")
     } else {
         "deleted".to_owned()

@@ -73,7 +73,7 @@ impl Mark {
             Self::Counted => {
                 let majority = change::of(view).and_then(|change| change.majority.as_ref());
                 let count = majority.map_or(0, |majority| majority.holders.len());
-                return format!("its majority of {count}");
+                return format!("in its majority of {count}");
             }
             Self::Added => "new",
             Self::Deleted if losses::is_any_replaced(view) => "replaces a deleted entry",

@@ -89,6 +89,7 @@ impl LogGridProps {
                 && (deletions(one), returned(one)) == (deletions(other), returned(other))
                 && overwritten(one) == overwritten(other)
                 && change_of(one) == change_of(other)
+                && one.labels.has_same_entries(&other.labels)
                 && one.labels.applied_values() == other.labels.applied_values()
                 && one.servers.len() == other.servers.len()
                 && one.servers.iter().zip(&other.servers).all(|(one, other)| {

@@ -53,6 +53,7 @@ impl PartialEq for LogRowProps {
             && self.view.labels.applied_values() == other.view.labels.applied_values()
             && overwritten(&self.view) == overwritten(&other.view)
             && change_of(&self.view) == change_of(&other.view)
+            && (self.view.labels.has_same_entries(&other.view.labels) || !self.has_own_words())
             && match (self.server(), other.server()) {
                 (Some(one), Some(other)) => same_log(one, other),
                 (one, other) => one.is_none() && other.is_none(),
@@ -61,6 +62,12 @@ impl PartialEq for LogRowProps {
 }
 
 impl LogRowProps {
+    /// Whether some entries name their operations, which the sheet does not hold.
+    fn has_own_words(&self) -> bool {
+        let mut columns = self.sheet.columns.iter();
+        columns.any(|column| column.head.holding == Holding::Several)
+    }
+
     fn server(&self) -> Option<&ServerView> {
         self.view.servers.get(self.row)
     }

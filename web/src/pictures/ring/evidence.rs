@@ -1,6 +1,7 @@
 //! What stands beside the ring while a step rests: the list of its sends, and the key of the other marks.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use quorumscope_core::spec::Ability;
 use quorumscope_core::view::View;
@@ -27,7 +28,9 @@ pub(crate) struct EvidenceProps {
 /// Nothing but the step decides what is listed, because time stands still while it rests.
 impl PartialEq for EvidenceProps {
     fn eq(&self, other: &Self) -> bool {
-        self.has_steps == other.has_steps && change::of(&self.view) == change::of(&other.view)
+        // Two steps may have changed the same and still have other marks, so the same step is the same value.
+        let step = |props: &Self| change::of(&props.view).map(Arc::as_ptr);
+        self.has_steps == other.has_steps && step(self) == step(other)
     }
 }
 

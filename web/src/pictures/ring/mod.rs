@@ -100,9 +100,9 @@ pub(crate) struct StageProps {
     /// Whether the legend is shown.
     #[prop_or_default]
     pub legend: bool,
-    /// How many servers a lecture has at its end. Their places stay free, so that no server moves when one is added.
+    /// How many servers and clients a lecture has at its end. Their room stays free, so that no server moves when one is added.
     #[prop_or_default]
-    pub servers: usize,
+    pub cast: (usize, usize),
     /// The path that is followed.
     #[prop_or_default]
     pub path: Option<Rc<PathView>>,
@@ -124,7 +124,7 @@ impl PartialEq for StageProps {
             playing,
             menus,
             legend,
-            servers,
+            cast,
             path,
             step,
             on,
@@ -132,7 +132,7 @@ impl PartialEq for StageProps {
         Rc::ptr_eq(view, &other.view)
             && (selected, lit, step, on) == (&other.selected, &other.lit, &other.step, &other.on)
             && (*playing, *menus, *legend) == (other.playing, other.menus, other.legend)
-            && *servers == other.servers
+            && *cast == other.cast
             && path.as_ref().map(Rc::as_ptr) == other.path.as_ref().map(Rc::as_ptr)
     }
 }
@@ -201,11 +201,11 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
     let step = change::of_step(view);
     let count = view.servers.len();
     let places = use_memo(
-        (*size, count, count.max(props.servers), seats, wishes),
-        |(size, count, most, seats, wishes)| match wishes {
+        (*size, count, props.cast, seats, wishes),
+        |(size, count, (servers, clients), seats, wishes)| match wishes {
             Some(wishes) if crate::FULL => Layout::arranged(*size, wishes, seats),
             _ => {
-                let mut layout = Layout::new(*size, *most, seats);
+                let mut layout = Layout::with_room(*size, *count.max(servers), seats, *clients);
                 layout.servers.truncate(*count);
                 layout
             }

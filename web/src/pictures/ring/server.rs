@@ -190,6 +190,15 @@ impl Face {
         }
         match (self.zab, is_brief) {
             (Some(course), false) => return course.says(self.role),
+            // From the back of a room, `S5 ⟨1, 2⟩` would read as a second name.
+            (
+                Some(Course {
+                    vote: Some(vote), ..
+                }),
+                _,
+            ) if self.rests => {
+                return format!("votes {}", vote.leader).into();
+            }
             (Some(course), _) => return course.says_briefly(self.role),
             (None, _) => {}
         }

@@ -133,9 +133,15 @@ struct Plan {
 impl Layout {
     /// Lays out `servers` servers and the clients in `seats`, in that order, in a picture of so many
     /// pixels.
+    #[cfg(test)]
     pub(crate) fn new(pixels: Size, servers: usize, seats: &[Seat]) -> Self {
+        Self::with_room(pixels, servers, seats, 0)
+    }
+
+    /// The same, on a ring that leaves room for so many `clients` in all.
+    pub(crate) fn with_room(pixels: Size, servers: usize, seats: &[Seat], clients: usize) -> Self {
         let pixels = pixels.at_least(SMALLEST);
-        let ring = Ring::largest(pixels, servers, seats.len());
+        let ring = Ring::largest(pixels, servers, seats.len().max(clients));
         let most = ring::magnification(pixels);
         let mut best = (f64::INFINITY, ring.layout(pixels, most));
         let mut tried = Vec::new();

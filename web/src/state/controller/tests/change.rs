@@ -228,3 +228,67 @@ fn a_step_that_plays_has_no_words_of_the_step_before_it() {
     assert!(page.is_playing());
     assert_eq!(page.text(".headline"), "Time passes.");
 }
+
+fn last_slide(script: &str) -> Page {
+    let mut page = Page::still();
+    page.load(&script.replace("; ", "\n"));
+    present(&mut page, |_| {});
+    page
+}
+
+#[test]
+fn a_remark_names_only_the_places_that_other_entries_have_taken() {
+    let page = last_slide(
+        "servers 3; given S1 log 1 1:x=1 1:x=2; given S2 S3 log 1; crash S1; timeout S2; wait 200ms; say \"A.\"; restart S1; wait 200ms; say \"B.\"",
+    );
+    assert_eq!(page.texts("[data-log=S1] .remark"), ["was x = 1"]);
+    page.reads("[data-deleted='S1:3']", "x = 2");
+}
+
+#[test]
+fn two_writes_that_only_read_alike_share_no_head() {
+    let page =
+        last_slide("servers 3; given S1 log 1:x=1; given S2 log 2:x=1; wait 1ms; say \"A.\"");
+    assert_eq!(page.texts("[data-column='1'] .object"), ["conflict"]);
+}
+
+#[test]
+fn a_deleted_transaction_is_never_drawn_under_the_head_of_another() {
+    let mut page = Page::at("?paused&scenario=zab-paper-figure-1");
+    let mut remarks = Vec::new();
+    present(&mut page, |page| {
+        for deleted in page.attributes("[data-deleted]:has(.former)", "data-deleted") {
+            let (_, index) = deleted.split_once(':').unwrap();
+            page.lacks(&format!("[data-entry$=':{index}']"));
+        }
+        remarks.extend(page.texts("[data-log=S3] .remark"));
+    });
+    assert!(!remarks.is_empty());
+}
+
+#[test]
+fn a_write_that_waits_for_its_heartbeat_has_no_arrows_of_an_earlier_entry() {
+    let lines = "timeout S1; until S1 committed 1 and caught up; wait 20ms; partition S1 | S2 S3; wait 5ms; request S1; wait 1s";
+    let mut page = run("servers 3\n", lines);
+    let mut steps = 0;
+    present(&mut page, |page| {
+        if page.text(".headline").contains("will send x = 1") {
+            page.lacks("[data-decides]");
+            steps += 1;
+        }
+    });
+    assert_eq!(steps, 1);
+}
+
+#[test]
+fn no_server_moves_when_a_client_or_a_server_is_added() {
+    for scenario in ["remove-leader", "add-two-voters"] {
+        let mut page = Page::at(&format!("?paused&scenario={scenario}"));
+        let mut places = Vec::new();
+        present(&mut page, |page| {
+            places.push(page.attributes(".seat", "transform")[..3].concat());
+        });
+        places.dedup();
+        assert_eq!(places.len(), 1, "{scenario}: {places:?}");
+    }
+}
