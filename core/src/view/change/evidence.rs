@@ -184,6 +184,10 @@ pub(super) fn sends(
         return Vec::new();
     };
     let own = &trace.moments[moment];
+    // A leader that steps down by its own timer does so because nothing has arrived.
+    if own.has(FactKind::StepDown) && trace.cause(moment).is_none_or(|cause| cause.is_close) {
+        return Vec::new();
+    }
     if is_zab && recovery::is_of_election(own) {
         return recovery::sends(stretch, Phase::Election, end);
     }

@@ -334,12 +334,19 @@ fn transfers(view: &View, layout: &Layout) -> Html {
         .servers
         .iter()
         .filter_map(|server| Some((server.id, server.transfer?)));
-    let arrows = handing_over.filter_map(|(from, to)| transfer(from, to, layout));
+    let arrows = handing_over.filter_map(|(from, to)| transfer(from, to, view, layout));
     html! { <g class="transfers" aria-hidden="true">{ for arrows }</g> }
 }
 
-fn transfer(from: ServerId, to: ServerId, layout: &Layout) -> Option<Html> {
-    let way = layout.link(from.into(), to.into())?;
+fn transfer(from: ServerId, to: ServerId, view: &View, layout: &Layout) -> Option<Html> {
+    let mut way = layout.link(from.into(), to.into())?;
+    let is_cut = view.links.iter().any(|link| {
+        (link.a, link.b) == (from.into(), to.into()) && link.cut_from_a
+            || (link.b, link.a) == (from.into(), to.into()) && link.cut_from_b
+    });
+    if is_cut {
+        way.to = way.at(0.45);
+    }
     let (tip, middle) = (way.to, way.at(0.5));
     let turn = rotation((way.to - way.from).bearing());
     Some(html! {

@@ -7,7 +7,7 @@ use quorumscope_core::ids::ServerId;
 use quorumscope_core::script::Protocol;
 use quorumscope_core::server::ServerRole;
 use quorumscope_core::spec::Ability;
-use quorumscope_core::view::change::Turn;
+use quorumscope_core::view::change::{Cargo, Turn};
 use quorumscope_core::view::poll::{Answer, answers, quorums};
 use quorumscope_core::view::{ServerView, View};
 use quorumscope_core::zab::Phase;
@@ -80,6 +80,10 @@ impl Face {
         let placed = others.filter_map(|(voter, answer)| {
             Some((*voter, layout.bearing(server.id, *voter)?, *answer))
         });
+        let shows_vote = step.is_none_or(|step| {
+            let mut arrows = step.sends.iter().flat_map(|send| &send.arrows);
+            step.turn(server.id).is_some() || arrows.any(|arrow| arrow.cargo == Cargo::Ballot)
+        });
         let leader = server.leader.filter(|leader| *leader != server.id);
         Self {
             protocol: server.protocol,
@@ -101,7 +105,10 @@ impl Face {
             holds_lease: server.lease.is_some(),
             reads: server.pending_reads,
             standing: members::standing(view, server),
-            zab: Course::of(view, server),
+            zab: Course::of(view, server).map(|mut course| {
+                course.vote = course.vote.filter(|_| shows_vote);
+                course
+            }),
             system: server.system.as_ref().map(|it| (it.part, it.badge.clone())),
             answers: placed.filter(|_| step.is_none()).collect(),
             rests: step.is_some(),

@@ -129,6 +129,8 @@ impl<P: Pictures> Controller<P> {
             }
             Some(word) => Pane::named(word),
             // The logs show nothing of what a client believes.
+            // The clients' cards have no evidence for a sentence about the servers' recovery.
+            None if desk.in_clients_view && lecture.is_about_servers(model) => Some(Pane::Log),
             None => (desk.shown_pane == Some(Pane::Log) && lecture.is_about_beliefs(model))
                 .then_some(Pane::Messages),
         };

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use quorumscope_core::history::{Cue, Player, Storyboard};
 use quorumscope_core::script::{Deck, Slide, SlideEdit};
 use quorumscope_core::time::Duration;
+use quorumscope_core::view::change::Subject;
 
 use super::Lecture;
 use crate::state::model::Model;
@@ -110,6 +111,13 @@ impl Lecture {
     pub(crate) fn is_about_beliefs(&self, model: &Model) -> bool {
         let step = self.steps.get(self.place);
         step.is_some_and(|step| step.is_about_beliefs) && self.is_followed(model)
+    }
+
+    /// Whether the story has made the step that is shown, for an election or a phase of Zab.
+    pub(crate) fn is_about_servers(&self, model: &Model) -> bool {
+        let step = self.steps.get(self.place).filter(|step| !step.is_written());
+        step.is_some_and(|step| matches!(step.subject, Subject::Election | Subject::Phase(_)))
+            && self.is_followed(model)
     }
 
     fn has_lead_ins(&self, slide: Slide) -> bool {

@@ -292,3 +292,16 @@ fn no_server_moves_when_a_client_or_a_server_is_added() {
         assert_eq!(places.len(), 1, "{scenario}: {places:?}");
     }
 }
+
+#[test]
+fn a_lecture_about_clients_shows_the_logs_for_the_phases_of_a_recovery() {
+    let mut page = Page::at("?paused&scenario=zab-sync-at-old-leader");
+    let mut views = Vec::new();
+    present(&mut page, |page| {
+        let is_discovery = page.text(".headline").starts_with("Discovery");
+        assert!(!is_discovery || page.has(".log [data-epoch]"));
+        views.push(page.screen.desk.in_clients_view);
+    });
+    views.dedup();
+    assert_eq!(views, [true, false, true]);
+}
