@@ -181,7 +181,7 @@ fn translate(source: &Source, header: &Header, written: Vec<Step>) -> Result<Cas
                 steps.extend(observable(&condition, header.protocol, &mut None).map(Step::Expect));
             }
             Step::Pause(None) if !source.is_lesson => steps.push(step),
-            Step::ExpectRefused(_) => {}
+            Step::ExpectRefused(_) | Step::About(_) => {}
             _ if step.speaks() => {}
             _ => return Err(step.to_string()),
         }

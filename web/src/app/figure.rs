@@ -44,7 +44,7 @@ pub(crate) fn figure(screen: &Screen, model: &Model, parts: Parts, offers_reques
         if parts.ring {
             <section class="room-stage" role="group" aria-label="Cluster">
                 <Stage view={screen.view.clone()} selected={desk.selected.clone()} lit={desk.light.clone()} {playing} menus=true on={screen.on_intent[0].clone()} />
-                <Evidence view={screen.view.clone()} has_steps={performance.is_some()} />
+                <Evidence view={screen.view.clone()} has_steps={performance.is_some()} is_lit={performance.is_some_and(|own| !own.cue().about.endpoints.is_empty())} />
             </section>
         }
     };

@@ -71,7 +71,10 @@ pub(super) fn has_any(view: &View) -> bool {
 
 /// Whether another entry of Raft or Paxos has taken the place of a deleted one.
 pub(super) fn is_any_replaced(view: &View) -> bool {
-    let mut servers = view.servers.iter().filter(|server| server.zab.is_none());
+    let mut servers = view
+        .servers
+        .iter()
+        .filter(|server| !server.protocol.traits().zxids);
     servers.any(|own| (of(view, own).iter()).any(|loss| own.entry(loss.index).is_some()))
 }
 
@@ -89,7 +92,7 @@ pub(super) fn draw(view: &View, server: &ServerView, sheet: &Sheet, limit: f64) 
         let middle = [column.left + column.width / 2.0, sheet.cell / 2.0];
         let is_empty = loss.has_place(server, sheet);
         // Under Zab, a frame round another transaction's place would mislead, so it shrinks to a bar at the cut.
-        let is_bar = server.zab.is_some() && !(is_empty && loss.operation.is_some());
+        let is_bar = server.protocol.traits().zxids && !(is_empty && loss.operation.is_some());
         let wide = if is_bar { 0.5 } else { column.width };
         let former = (loss.operation.as_ref().filter(|_| is_empty))
             .and_then(|operation| shortened(operation, column.width, size));
@@ -132,12 +135,16 @@ fn remark(server: &ServerView, losses: &[&Loss], sheet: &Sheet, room: f64) -> Op
     let first = indices.next().unwrap_or(cut);
     let last = indices.next_back().unwrap_or(first);
     let places = match last - first {
-        _ if server.zab.is_some() => String::new(),
+        _ if server.protocol.traits().zxids => String::new(),
         0 if last >= server.last => String::new(),
         0 => format!("#{first} "),
         _ => format!("#{first}–{last} "),
     };
-    let verb = if server.zab.is_some() { "lost" } else { "was" };
+    let verb = if server.protocol.traits().zxids {
+        "lost"
+    } else {
+        "was"
+    };
     let begins = format!("{places}{verb} ");
     let told = match &former[..] {
         [] => (server.entry(cut - 1).and_then(|kept| kept.zxid))
@@ -147,7 +154,7 @@ fn remark(server: &ServerView, losses: &[&Loss], sheet: &Sheet, room: f64) -> Op
             .map(|own| begins + &own),
         several => Some(begins + &several.join(", ")),
     };
-    let plain = if is_replaced && server.zab.is_none() {
+    let plain = if is_replaced && !server.protocol.traits().zxids {
         format!("{places}replaced")
     } else {
         "deleted".to_owned()

@@ -56,9 +56,9 @@ impl Mark {
         }
     }
 
-    fn words(self, view: &View) -> String {
+    fn words(self, view: &View) -> &'static str {
         let has_slots = view.servers.iter().any(has_slots);
-        let words = match self {
+        match self {
             Self::Committed if view.protocol.system().is_some() => "on disk",
             Self::Committed if has_slots => "chosen",
             // Without a leader, a Zab server's row shows what an onlooker knows.
@@ -70,19 +70,14 @@ impl Mark {
             Self::Open if view.protocol.system().is_some() => "not on disk yet",
             Self::Open if has_slots => "not known to be chosen",
             Self::Open => "not known to be committed",
-            Self::Counted => {
-                let majority = change::of(view).and_then(|change| change.majority.as_ref());
-                let count = majority.map_or(0, |majority| majority.holders.len());
-                return format!("in its majority of {count}");
-            }
+            Self::Counted => "counted for the commit",
             Self::Added => "new",
             Self::Deleted if losses::is_any_replaced(view) => "replaces a deleted entry",
             Self::Deleted => "deleted",
             Self::Volatile => "not on disk yet",
             Self::Refused => "failed",
             Self::Unchanged => "as before",
-        };
-        words.to_owned()
+        }
     }
 }
 

@@ -23,6 +23,9 @@ pub(crate) struct EvidenceProps {
     pub(crate) view: Rc<View>,
     /// Whether steps are being shown, even if none rests now.
     pub(crate) has_steps: bool,
+    /// Whether the step lights up the servers or clients that its sentence is about, as in a figure.
+    #[prop_or_default]
+    pub(crate) is_lit: bool,
 }
 
 /// Nothing but the step decides what is listed, because time stands still while it rests.
@@ -47,7 +50,7 @@ pub(crate) fn Evidence(props: &EvidenceProps) -> Html {
     html! {
         <div class="evidence">
             <div class="sends">{ for sends.map(|(own, style)| send(own, style)) }</div>
-            <p class="step-key">{ for step.map(|step| key(&props.view, step)) }</p>
+            <p class="step-key">{ for step.map(|step| key(&props.view, step, props.is_lit)) }</p>
         </div>
     }
 }
@@ -71,7 +74,7 @@ fn is_mixed(send: &Send) -> bool {
     (1..send.arrows.len()).contains(&refusals.count())
 }
 
-fn key(view: &View, step: &Change) -> Html {
+fn key(view: &View, step: &Change, is_lit: bool) -> Html {
     let entry = |picture: Html, name: &str| html! { <span>{ picture }{ name }{ " " }</span> };
     let signs = signs::of_step(view, step).map(|sign| entry(sign.picture(), sign.name));
     let healed = (!step.healed.is_empty()).then(|| {
@@ -98,6 +101,7 @@ fn key(view: &View, step: &Change) -> Html {
             }
             { for refusal }
             { for healed }
+            { for is_lit.then(|| entry(boxed(html! { <g class="lit"><circle class="halo" r="8" /></g> }), "subject")) }
             { for signs }
         </>
     }

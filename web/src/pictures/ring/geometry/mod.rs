@@ -133,7 +133,6 @@ struct Plan {
 impl Layout {
     /// Lays out `servers` servers and the clients in `seats`, in that order, in a picture of so many
     /// pixels.
-    #[cfg(test)]
     pub(crate) fn new(pixels: Size, servers: usize, seats: &[Seat]) -> Self {
         Self::with_room(pixels, servers, seats, 0)
     }

@@ -1,6 +1,7 @@
-//! Walks the steps of all scenarios and examples, and of random runs, at the sizes of a slide and of a phone.
+//! Walks the steps of all scenarios, examples and questions, and of random runs, at the sizes of a slide and of a phone.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use quorumscope_core::random::{Random, Stream};
 use quorumscope_core::script::Protocol;
@@ -11,7 +12,7 @@ use super::change::present;
 use super::draws::Dice;
 use super::page::Page;
 use crate::menus::examples;
-use crate::pictures::log::window_of_slide;
+use crate::pictures::log;
 use crate::pictures::ring::{SIGNS, marks_in};
 use crate::state::action::Action;
 use crate::state::scenarios::SCENARIOS;
@@ -19,7 +20,9 @@ use crate::svg::geometry::{Area, Point, Size};
 use crate::svg::lettering::width;
 
 /// The room of a picture on a slide and on a phone, before Present magnifies it.
-const ROOMS: [(f64, f64); 2] = [(350.0, 190.0), (290.0, 230.0)];
+const SLIDES: [(f64, f64); 2] = [(350.0, 190.0), (290.0, 230.0)];
+/// The same in a chapter.
+const FIGURES: [(f64, f64); 2] = [(720.0, 260.0), (350.0, 170.0)];
 
 /// The classes of an entry that are no marks: its colour, and the width of its column.
 const PLAIN: [&str; 8] = ["entry", "minor", "t0", "t1", "t2", "t3", "t4", "t5"];
@@ -96,7 +99,7 @@ fn unexplained(page: &Page) -> Vec<String> {
         signs.any(|sign| {
             sign.class.split(' ').any(|own| own == *class)
                 && key.iter().any(|name| name.trim() == sign.name)
-        }) || *class == "healed" && key.iter().any(|name| name.contains("healed"))
+        }) || page.has(&format!(".step-key :is(.healed, .lit).{class}"))
     };
     // A sound link is there for the pointer but not drawn, and a role stands in words beside its server.
     let roles = page.attributes("[data-role]", "data-role").join(" ");
@@ -111,36 +114,101 @@ fn unexplained(page: &Page) -> Vec<String> {
     all.map(|class| format!("the key lacks {class}")).collect()
 }
 
-/// Presents the page's run, and returns the faults of its steps with the number of their arrows.
-fn walk(page: &mut Page, name: &str, faults: &mut Vec<String>) -> usize {
-    let mut drawn = 0;
-    present(page, |page| {
-        let Some(step) = change::of(&page.screen.view).cloned() else {
-            return;
+/// Adds the faults of the step that rests, in each of some rooms. Returns the number of its arrows.
+fn inspect(page: &mut Page, rooms: [(f64, f64); 2], name: &str, faults: &mut Vec<String>) -> usize {
+    let Some(step) = change::of(&page.screen.view).cloned() else {
+        return 0;
+    };
+    let arrows = step.sends.iter().map(|send| send.arrows.len()).sum();
+    for (width, height) in rooms {
+        page.room = Size { width, height };
+        let window = match page.screen.change.scale() {
+            Some(scale) => log::window_of_slide(&page.screen.view, page.room, scale),
+            None => log::window(&page.screen.view, width),
         };
-        for (width, height) in ROOMS {
-            page.room = Size { width, height };
-            let scale = page.screen.change.scale().unwrap_or_default();
-            let window = window_of_slide(&page.screen.view, page.room, scale);
-            page.act(Action::LogWindow(window));
-            page.document.take();
-            let case = format!("{name}, {width} px, {}", page.text(".headline p"));
-            let mut found = collisions(page, "svg.ring", "middle");
-            found.extend(collisions(page, "svg.log", "start"));
-            found.extend(unexplained(page));
-            faults.extend(found.into_iter().map(|fault| format!("{case}: {fault}")));
-            page.lacks("[data-decides] text");
-            if !page.screen.desk.in_clients_view {
-                let arrows: usize = step.sends.iter().map(|send| send.arrows.len()).sum();
-                assert_eq!(page.count("[data-decides]"), arrows, "{case}");
-                let words: Vec<_> = step.sends.iter().map(Send::words).collect();
-                assert_eq!(page.texts(".sends p"), words, "{case}");
-                assert!(words.len() <= 3, "{case}");
-                drawn += arrows;
+        page.act(Action::LogWindow(window));
+        page.document.take();
+        let case = format!("{name}, {width} px, {}", page.text(".state p"));
+        let mut found = collisions(page, "svg.ring", "middle");
+        found.extend(collisions(page, "svg.log", "start"));
+        found.extend(unexplained(page));
+        faults.extend(found.into_iter().map(|fault| format!("{case}: {fault}")));
+        page.lacks("[data-decides] text");
+        if !page.screen.desk.in_clients_view {
+            assert_eq!(page.count("[data-decides]"), arrows, "{case}");
+            let words: Vec<_> = step.sends.iter().map(Send::words).collect();
+            assert_eq!(page.texts(".sends p"), words, "{case}");
+            assert!(words.len() <= 3, "{case}");
+        }
+    }
+    arrows
+}
+
+/// Presents the page's run, and inspects each step.
+fn walk(page: &mut Page, name: &str, faults: &mut Vec<String>) -> usize {
+    let mut arrows = 0;
+    present(page, |page| arrows += inspect(page, SLIDES, name, faults));
+    arrows
+}
+
+/// What follows `word` in each line that begins with it, in the head of a chapter's block.
+fn after<'a>(block: &'a str, word: &'a str) -> impl Iterator<Item = &'a str> {
+    let head = block.lines().take_while(|line| !line.is_empty());
+    head.filter_map(move |line| line.strip_prefix(word)?.strip_prefix(' '))
+}
+
+/// Opens the figure of a question, and runs the question up to its first step. `None` if the figure has no ring.
+fn answered(figure: &str, question: &str) -> Option<Page> {
+    let show = after(figure, "show").find(|show| show.contains("ring"))?;
+    let (_, script) = figure.split_once("\n\n").unwrap_or_default();
+    let start = after(figure, "start").next().unwrap_or_default();
+    let mut page = Page::open(script, "", &[("show", show), ("start", start)]);
+    let mut lines: Vec<_> = after(question, "run").map(str::to_owned).collect();
+    lines.extend(after(question, "until").map(|condition| format!("until {condition}")));
+    page.call(|model| model.rehearse(&lines)).unwrap();
+    let conditions = after(question, "choice").filter_map(|choice| {
+        let (_, condition) = choice.split(" because ").next()?.rsplit_once("\" if ")?;
+        Some(condition)
+    });
+    let evidence = conditions.into_iter().find(|own| page.holds(own));
+    page.call(|model| model.explain(evidence.unwrap_or_default(), ""));
+    Some(page)
+}
+
+#[test]
+fn the_steps_of_every_question_are_whole_legible_and_explained() {
+    let (mut faults, mut arrows) = (Vec::new(), 0);
+    let course = Path::new(env!("CARGO_MANIFEST_DIR")).join("../course");
+    for file in quorumscope_folder::read_dir(course).unwrap() {
+        let Ok(chapter) = std::fs::read_to_string(file.unwrap().path()) else {
+            continue;
+        };
+        let blocks = chapter.split("```quorumscope\n").skip(1);
+        let blocks: Vec<_> = blocks.filter_map(|rest| rest.split("```").next()).collect();
+        let is_figure = |block: &&&str| after(block, "show").next().is_some();
+        for (place, question) in blocks.iter().enumerate() {
+            let Some(asked) = after(question, "ask").next() else {
+                continue;
+            };
+            let figure = match after(question, "in").next() {
+                Some(id) => blocks
+                    .iter()
+                    .find(|own| after(own, "id").next() == Some(id)),
+                None => blocks[..=place].iter().rfind(is_figure),
+            };
+            // A figure with several runs shows no evidence.
+            let figure = figure.filter(|own| !own.contains("\n---"));
+            let Some(mut page) = figure.and_then(|figure| answered(figure, question)) else {
+                continue;
+            };
+            for step in 0..page.count(".cues button") {
+                page.call(|model| model.go_to_step(step));
+                arrows += inspect(&mut page, FIGURES, asked, &mut faults);
             }
         }
-    });
-    drawn
+    }
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
+    assert!(arrows > 50, "{arrows}");
 }
 
 #[test]
@@ -151,7 +219,7 @@ fn the_steps_of_every_scenario_are_whole_legible_and_explained() {
         arrows += walk(&mut page, scenario.file, &mut faults);
     }
     assert!(faults.is_empty(), "{}", faults.join("\n"));
-    assert!(arrows > 1_000, "{arrows}");
+    assert!(arrows > 500, "{arrows}");
 }
 
 #[test]
@@ -168,7 +236,6 @@ fn the_steps_of_every_example_are_whole_legible_and_explained() {
         arrows += walk(&mut page, name, &mut faults);
     }
     assert!(faults.is_empty(), "{}", faults.join("\n"));
-    // Most examples are shown in the clients' view, which draws its own arrows.
     assert!(arrows > 0);
 }
 
@@ -202,5 +269,5 @@ fn the_steps_of_random_runs_are_whole_legible_and_explained() {
         arrows += walk(&mut page, &format!("seed {seed}"), &mut faults);
     }
     assert!(faults.is_empty(), "{}", faults.join("\n"));
-    assert!(arrows > 200, "{arrows}");
+    assert!(arrows > 100, "{arrows}");
 }
