@@ -175,10 +175,9 @@ pub(super) fn sends(
         Subject::Election => stretch.latest(&OF_ELECTION),
         Subject::Client(client) => (stretch.moments.clone())
             .rfind(|at| trace.moments[*at].at == Some(client.into()) && is_news(trace, *at)),
-        Subject::Entries => stretch.latest(&OF_ENTRIES),
         // A write that the leader has only just taken has no messages yet, and those of an earlier one would mislead.
         Subject::Writes if end.labels.has_unsent_write() => None,
-        Subject::Writes => stretch.latest(&OF_ENTRIES),
+        Subject::Entries | Subject::Writes => stretch.latest(&OF_ENTRIES),
     };
     let Some(moment) = moment else {
         return Vec::new();
