@@ -23,6 +23,8 @@ const NAMES: f64 = 3.3;
 const SQUARE: f64 = 2.2;
 /// The same on a slide, whose letters are large.
 const SLIDE_SQUARE: f64 = 1.7;
+/// The same in the laboratory, and the least number of pixels that a finger needs there.
+const PANE_SQUARE: (f64, f64) = (1.8, 25.0);
 /// The narrowest column whose operation stands level above it.
 const WORDED: f64 = 3.1;
 /// The widest column of bookkeeping.
@@ -130,9 +132,13 @@ impl Room {
     }
 
     /// How many columns the window has, if they share `span` and the log ends at `end`. One of them stays free.
-    fn count(self, span: f64, end: u64, has_records: bool) -> u64 {
+    fn count(self, span: f64, letters: f64, end: u64, has_records: bool) -> u64 {
         let usual = ((span / self.column(has_records).0) as u64).max(3);
-        let most = ((span / SQUARE) as u64).max(PINNED + 3);
+        let square = match self {
+            Self::Pane(_) => PANE_SQUARE.0.max(PANE_SQUARE.1 / letters),
+            _ => SQUARE,
+        };
+        let most = ((span / square) as u64).max(PINNED + 3);
         match self {
             Self::Slide(..) if has_records || end as f64 * SLIDE_SQUARE > span => {
                 end.clamp(1, usual) + 1
@@ -186,6 +192,10 @@ fn margin(view: &View, room: Room, letters: f64) -> [f64; 3] {
     let epochs = only(shows_epochs, MARGIN);
     match room {
         Room::Figure(_) => [only(has_epochs, MARGIN), epochs, 0.0],
+        // A long log needs only the room into which its last slanted operation reaches.
+        Room::Pane(size) if keys == 0 && end_of(view) as f64 * WORDED * letters > size.width => {
+            [only(has_epochs, MARGIN) + 1.5, epochs, 0.0]
+        }
         // The room for the first value is there before the first request, so that no column moves.
         Room::Pane(_) => {
             let applied = only(view.protocol.system().is_none(), applied.max(4.4));
@@ -222,7 +232,7 @@ impl Sheet {
         let [margin, epochs, applied] = margin(view, room, letters);
         let span = (width / letters - names - margin).max(SQUARE);
         let (end, has_records) = (end_of(view), view.protocol.system().is_some());
-        let count = room.count(span, end.max(scale.end), has_records);
+        let count = room.count(span, letters, end.max(scale.end), has_records);
 
         let first_pinned = pinned(view).filter(|_| window.count > PINNED + 2);
         let tail = window.first + first_pinned.map_or(0, |_| PINNED + 1);
@@ -246,7 +256,14 @@ impl Sheet {
 
         let (heads, top) = heads(room, letters, rows, unit, has_records);
         let pitch = match room.height() {
-            Some(height) => maths::clamp((height - top) / rows, letters + 1.0, 4.0 * letters),
+            Some(height) => {
+                let highest = if matches!(room, Room::Pane(_)) {
+                    6.0
+                } else {
+                    4.0
+                };
+                maths::clamp((height - top) / rows, letters + 1.0, highest * letters)
+            }
             None if rows >= 8.0 => 1.55 * letters,
             None => 1.85 * letters,
         };
@@ -355,7 +372,7 @@ mod tests {
 
     #[test]
     fn a_figure_shows_a_whole_log_while_it_fits_and_then_its_end_in_words() {
-        let counts = [2, 11, 40].map(|end| Room::Figure(360.0).count(27.0, end, false));
+        let counts = [2, 11, 40].map(|end| Room::Figure(360.0).count(27.0, 12.0, end, false));
         assert_eq!(counts, [3, 12, 4]);
     }
 }

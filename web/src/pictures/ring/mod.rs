@@ -300,7 +300,7 @@ fn Ring(RingProps { stage: props, size }: &RingProps) -> Html {
             if crate::FULL && scene.is_some() {
                 <scene::Cast view={Rc::clone(view)} layout={Rc::clone(&layout)} marks={Rc::clone(&marks)} />
             } else {
-                { servers(view, &layout, &marks, &votes) }
+                { servers(view, &layout, &marks, &votes, props.cast.0 > 0) }
             }
             { clients(view, &layout, &marks) }
             { path_layer(path::Layer::Numbers) }
@@ -362,11 +362,17 @@ fn transfer(from: ServerId, to: ServerId, view: &View, layout: &Layout) -> Optio
 }
 
 /// The servers.
-fn servers(view: &View, layout: &Layout, marks: &Marks, votes: &[(ServerId, ServerId)]) -> Html {
+fn servers(
+    view: &View,
+    layout: &Layout,
+    marks: &Marks,
+    votes: &[(ServerId, ServerId)],
+    is_presented: bool,
+) -> Html {
     let nodes = view.servers.iter().filter_map(|server| {
         let endpoint = Endpoint::from(server.id);
         Some(html! {
-            <ServerNode key={server.id.number()} face={Face::of(view, server, layout).with_votes(votes)}
+            <ServerNode key={server.id.number()} face={Face::of(view, server, layout).with_votes(votes).presented(is_presented)}
                 spot={*layout.spot_of(server.id)?} scale={layout.scale()}
                 mark={marks.of(endpoint)} />
         })

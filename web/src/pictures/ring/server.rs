@@ -63,6 +63,8 @@ pub(crate) struct Face {
     quorums: Vec<(usize, usize)>,
     /// Whether a step rests, and what it has done to this server.
     rests: bool,
+    /// Whether its role may be left out, now or on another slide.
+    may_lack_role: bool,
     turn: Option<Turn>,
 }
 
@@ -112,9 +114,16 @@ impl Face {
             system: server.system.as_ref().map(|it| (it.part, it.badge.clone())),
             answers: placed.filter(|_| step.is_none()).collect(),
             rests: step.is_some(),
+            may_lack_role: step.is_some(),
             turn: step.and_then(|step| step.turn(server.id)),
             quorums: quorums(&view.labels, server, &answers),
         }
+    }
+
+    /// The same face in a lecture, where its name keeps one place whether a step rests or plays.
+    pub(super) const fn presented(mut self, is_presented: bool) -> Self {
+        self.may_lack_role |= is_presented;
+        self
     }
 
     /// The same face in a figure that still draws these votes, each from a voter to its candidate.
@@ -405,8 +414,10 @@ fn rim(face: &Face, by: ServerId, bearing: f64, answer: Answer, scale: f64) -> H
 /// Name, role and the count of a candidate, outside.
 fn label(face: &Face, spot: &Spot, scale: f64) -> Html {
     let label = spot.label;
-    // Above its server, the name takes the second line. On the first, it might stand nearer to a neighbour.
-    let is_above = label.words != Words::Name && label.at.y < -FACE * scale - 0.25 * LINE;
+    // Above its server, the name takes the second line. Alone on the first, it might stand nearer to a neighbour.
+    let is_above = face.may_lack_role
+        && label.words != Words::Name
+        && label.at.y < -FACE * scale - 0.25 * LINE;
     let (name, first, second) = if is_above {
         (LINE, -LINE, 2.0 * LINE)
     } else {
