@@ -36,6 +36,23 @@ fn a_session_that_ends_at_a_second_silent_server_is_excused() {
 }
 
 #[test]
+fn a_single_voter_may_lose_a_session_or_its_lead_to_the_other_members() {
+    let runs = [
+        (1_221, "most of a client's servers are silent"),
+        (1_328, "a learner that hears nobody stands for election"),
+    ];
+    for (seed, reason) in runs.into_iter().take(sample::size(1, usize::MAX)) {
+        let outcome = run_seed(seed, &Options::default());
+        assert_eq!(
+            outcome.finding.map(|finding| finding.what),
+            None,
+            "{reason}"
+        );
+        assert_eq!(outcome.tally.excused, 1, "{reason}");
+    }
+}
+
+#[test]
 fn two_processes_of_one_session_may_give_their_requests_the_same_number() {
     let options = Options {
         protocol: Protocol::Zab,

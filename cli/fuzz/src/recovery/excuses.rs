@@ -135,6 +135,8 @@ struct Draw {
     sender: Option<ServerId>,
     /// Whether the candidate was no voter in the follower's configuration.
     is_outsider: bool,
+    /// Whether that configuration names the candidate, as a voter or a learner. Servers ignore no such member.
+    is_member: bool,
 }
 
 impl Elections {
@@ -172,12 +174,14 @@ impl Elections {
         };
         if let Some(candidate) = candidate.filter(|candidate| *candidate != server) {
             let members = world.configuration_of(server);
+            let members = members.as_ref();
             self.draws.push(Draw {
                 at: world.now(),
                 candidate,
                 follower: server,
                 sender,
                 is_outsider: members.is_some_and(|members| !members.is_voter(candidate)),
+                is_member: members.is_some_and(|members| members.contains(candidate)),
             });
         }
     }
@@ -252,6 +256,7 @@ fn keeps_being_deposed(trial: &Trial, majority: &Majority) -> bool {
         majority.sound.contains(&draw.follower)
             && if draw.is_outsider {
                 heeds_outsiders(&trial.world)
+                    || draw.is_member && has_faulty_link(draw.candidate)
                     || (draw.sender)
                         .is_some_and(|sender| sender != draw.candidate && has_faulty_link(sender))
             } else {

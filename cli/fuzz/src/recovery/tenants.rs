@@ -325,7 +325,9 @@ impl Tenants {
             let fails = |server: &ServerId| majority.faulty.contains(server) || is_silent(server);
             let failing = tried.take(servers.len()).take_while(fails);
             let (silent, refusing): (Vec<_>, Vec<_>) = failing.skip(1).partition(is_silent);
-            if !silent.is_empty() && leader_stays(world) {
+            // A new leader's timer only lets a silent minority fit. With many learners, most of the list may be silent.
+            let outlasts_timer = 2 * silent.len() > servers.len();
+            if !silent.is_empty() && leader_stays(world) || outlasts_timer {
                 tenant.excuse.get_or_insert(Excuse::SilentServers);
             } else if refusing.len() >= MANY_REFUSING
                 && leader_of(world).is_some_and(|leader| majority.sound.contains(&leader))
