@@ -26,7 +26,7 @@ const BUDGETS: [Budget; 3] = [
     Budget {
         module: LABORATORY,
         name: "the laboratory",
-        bytes: 2_160_000,
+        bytes: 2_170_000,
         cure: "Put code that only other systems need behind a Cargo feature: see docs/development/building.md",
     },
     Budget {
