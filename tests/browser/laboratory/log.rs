@@ -104,3 +104,33 @@ fn the_first_difference_and_the_end_stay_in_sight() {
         ));
     }
 }
+
+#[test]
+fn a_column_shows_the_value_of_the_branch_that_is_open() {
+    let page = after("", "until leader; client A create /a; wait 400ms");
+    let time = page.view()["time"].clone();
+    page.run("wait 1ms");
+    page.run("client A set /a one");
+    page.run("wait 200ms");
+    page.ask(&format!("cluster.seek({time})"));
+    page.run("client A set /a two");
+    page.run("wait 200ms");
+    page.reads("[data-column='4']", "two");
+    page.click(&page.named("[data-branch]", "first run"));
+    page.reads("[data-column='4']", "one");
+}
+
+#[test]
+fn the_key_of_a_slide_names_a_partition_that_has_changed_no_log() {
+    let script = "wait 600ms; partition leader-in-minority; wait 5ms; request leader; wait 600ms";
+    let page = after("servers=7", script);
+    // A step that plays would renew the key on its way.
+    page.prefer(&[("prefers-reduced-motion", "reduce")]);
+    page.push("Present");
+    page.press("Home");
+    page.reads(".present-bar .place", "1 of");
+    assert!(!page.text(".step-key").contains("partition"));
+    page.press("PageDown");
+    page.reads(".present-bar .place", "2 of");
+    page.reads(".step-key", "partition");
+}
