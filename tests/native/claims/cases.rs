@@ -486,6 +486,16 @@ const TRAPS: &[(&str, &str, &str)] = &[
         "S1 leads.",
         "ready for writes",
     ),
+    (
+        "servers 3; set membership single-server; timeout S1; until leader; wait 50ms; reconfigure S1 S2; wait 200ms; client A open S1; until client A connected; link S1 S3 latency 40ms; reconfigure S1 S2 S3; wait 20ms; disk S1 full; client A create /a; wait 20ms",
+        "A waits for an answer to create /a.",
+        "no leader has a majority",
+    ),
+    (
+        "servers 2; timeout S2; until leader; wait 100ms; crash S1; configure S1 voters S1; restart S1; wait 500ms; crash S1; wipe S1; restart S1; wait 100ms; crash S2; wait 1s",
+        "S2 is down",
+        "S1 is down",
+    ),
 ];
 
 /// Stops exactly where the last line does.

@@ -96,11 +96,12 @@ fn without_winner(health: Health<'_>) -> Vec<Claim> {
     // A file can make any server a voter when it restarts.
     let may_vote = |id: &ServerId| {
         let mut groups = configurations.iter().flatten();
-        !health.world.is_retired(*id)
-            && (health.world.past.has_files || groups.any(|voters| voters.contains(id)))
+        health.world.past.has_files || groups.any(|voters| voters.contains(id))
     };
     let failure = |id| Some((id, id, health.fault(id, id)?));
-    let mut cause = Cause::of(all().filter(may_vote).filter_map(failure).collect());
+    let (retired, failures) = (all().filter(may_vote).filter_map(failure))
+        .partition(|(id, ..)| health.world.is_retired(*id));
+    let mut cause = Cause::of(failures);
     if health.awake().next().is_none() {
         return vec![Claim::NoneRunning(cause)];
     }
@@ -118,6 +119,10 @@ fn without_winner(health: Health<'_>) -> Vec<Claim> {
         cause
             .obstacles
             .extend(voters.filter(|voter| works(*voter)).filter_map(link));
+    }
+    // A retired server that starts again may form a second cluster, so it is blamed last.
+    if cause.obstacles.is_empty() {
+        cause.obstacles = retired;
     }
     // Servers that go by different voters need different votes, so no one count is true of them all.
     let mut counts: Vec<_> = eligible.iter().map(|id| health.count(*id, works)).collect();

@@ -119,8 +119,12 @@ fn no_commit(health: Health<'_>, server: ServerId) -> Option<Hitch> {
         return (leader != server && !health.talk(leader, server))
             .then_some(Hitch::CutFromLeader { leader, is_new });
     }
+    // Other voters may have the majority that the present ones lack.
+    let may_change_voters =
+        |leader| (health.raft(leader)).is_some_and(|replica| replica.staged_change().is_some());
     let may_commit = |leader| {
         health.can_commit(leader)
+            || may_change_voters(leader)
             || health.successor(leader).is_some()
             || commit::is_possible(health, leader)
     };
