@@ -95,6 +95,8 @@ fn keys_of_menus_buttons_and_fields_do_not_reach_the_host_page() {
     }
     page.eval("$('quorum-question >>> button').focus()");
     assert_eq!(leaked(&["Space"]), "");
+    // The laboratory hides Console while a run without commands plays, as the question's may still do.
+    page.ask("figure.pause()");
     page.ask("figure.show = 'laboratory'");
     page.click("button.command");
     page.click("input[aria-label=Command]");
