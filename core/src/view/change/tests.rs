@@ -6,16 +6,20 @@ use crate::view::EntryView;
 
 /// Runs `before`, and returns the change that `stretch` makes, with the view at its end.
 fn change(before: &str, stretch: &str) -> (Change, View) {
+    change_about(Subject::Awaited, before, stretch)
+}
+
+fn change_about(subject: Subject, before: &str, stretch: &str) -> (Change, View) {
     let (header, lines) = before.split_once('|').unwrap();
     let mut player = Player::open(&header.replace("; ", "\n")).unwrap();
     let mut run = |lines: &str| {
-        for line in lines.split(';') {
+        for line in lines.split_terminator(';') {
             player.run(line.trim()).unwrap();
         }
         player.position()
     };
     let (from, to) = (run(lines), run(stretch));
-    let change = player.change(from, to, Subject::Awaited);
+    let change = player.change(from, to, subject);
     (change, player.view(&Scope::default()))
 }
 
@@ -208,28 +212,16 @@ fn votes_of_an_earlier_term_make_no_majority() {
     let before = "servers 3; set latency 10ms|timeout S1; until message RequestVoteReply S2 -> S1";
     let (change, view) = change(before, "timeout S1; wait 10ms");
     assert!(view.leader().is_none());
-    assert!(
-        change
-            .count
-            .is_none_or(|count| count.words().ends_with("not a majority"))
-    );
+    assert_eq!(change.count, None);
 }
 
 #[test]
 #[cfg(feature = "zab")]
 fn a_candidate_of_zab_has_no_votes_that_cannot_reach_it() {
+    let before = "protocol zab; servers 3; set latency 10ms|";
     for fault in ["crash S3", "isolate S3"] {
-        let mut player = Player::open("protocol zab\nservers 3\nset latency 10ms").unwrap();
-        let from = player.position();
-        for line in [
-            "until message NOTIFICATION S3 -> S1",
-            "wait 11ms",
-            fault,
-            "wait 20ms",
-        ] {
-            player.run(line).unwrap();
-        }
-        let change = player.change(from, player.position(), Subject::Election);
+        let stretch = format!("until message NOTIFICATION S3 -> S1; wait 11ms; {fault}; wait 20ms");
+        let (change, _) = change_about(Subject::Election, before, &stretch);
         assert_eq!(change.count, None, "{fault}");
         assert!(
             !sends(&change).concat().contains("before the cut"),
@@ -240,49 +232,35 @@ fn a_candidate_of_zab_has_no_votes_that_cannot_reach_it() {
 
 #[test]
 fn the_copy_of_a_deciding_reply_does_not_make_it_late() {
-    let mut player = Player::open("servers 3\nset duplicate 100%").unwrap();
-    for line in [
-        "timeout S1",
-        "until S1 committed 1 and caught up",
-        "crash S3",
-    ] {
-        player.run(line).unwrap();
-    }
-    let from = player.position();
-    for line in ["request S1", "until S1 committed 2", "wait 20ms"] {
-        player.run(line).unwrap();
-    }
-    let change = player.change(from, player.position(), Subject::Writes);
+    let before =
+        "servers 3; set duplicate 100%|timeout S1; until S1 committed 1 and caught up; crash S3";
+    let stretch = "request S1; until S1 committed 2; wait 20ms";
+    let (change, _) = change_about(Subject::Writes, before, stretch);
     assert_eq!(sends(&change)[1], "“stored” from S2 to S1");
 }
 
 #[test]
 fn a_reply_that_comes_after_the_majority_is_told_apart() {
-    let mut player = Player::open("servers 3").unwrap();
-    for line in [
-        "timeout S1",
-        "until S1 committed 1 and caught up",
-        "link S1 S3 latency 20ms",
-    ] {
-        player.run(line).unwrap();
-    }
-    let from = player.position();
-    for line in ["request S1", "until S1 committed 2", "wait 25ms"] {
-        player.run(line).unwrap();
-    }
-    let change = player.change(from, player.position(), Subject::Writes);
+    let before = format!("{LED}; link S1 S3 latency 20ms");
+    let stretch = "request S1; until S1 committed 2; wait 25ms";
+    let (change, _) = change_about(Subject::Writes, &before, stretch);
     assert_eq!(sends(&change)[1], "“stored” from S2; later from S3");
 }
 
 #[test]
 #[cfg(feature = "zab")]
-fn discovery_shows_the_new_epoch_and_the_promises() {
-    let mut player = Player::open("protocol zab\nservers 3").unwrap();
-    let from = player.position();
-    player.run("until leader").unwrap();
-    let change = player.change(from, player.position(), Subject::Phase(Phase::Discovery));
-    let expected = ["“epoch 1” to S1 and S2", "“accepted” from S1 and S2"];
-    assert_eq!(sends(&change), expected);
+fn a_phase_of_zab_shows_what_the_leader_sends_to_each_follower_at_its_own_time() {
+    for (phase, expected) in [
+        (
+            Phase::Discovery,
+            &["“epoch 1” to S1 and S2", "“accepted” from S1 and S2"][..],
+        ),
+        (Phase::Synchronisation, &["“empty DIFF” to S1 and S2"]),
+    ] {
+        let before = "protocol zab; servers 3|";
+        let (change, _) = change_about(Subject::Phase(phase), before, "until leader");
+        assert_eq!(sends(&change), expected);
+    }
 }
 
 #[test]
@@ -416,15 +394,8 @@ fn followers_that_catch_up_at_different_times_share_one_send() {
 
 #[test]
 fn a_message_that_has_arrived_before_a_cut_says_so() {
-    let lines = "request S1; until S3 log 2; cut S1 S3; wait 1ms";
-    let mut player = Player::open("servers 3").unwrap();
-    player.run("timeout S1").unwrap();
-    player.run("until S1 committed 1 and caught up").unwrap();
-    let from = player.position();
-    for line in lines.split("; ") {
-        player.run(line).unwrap();
-    }
-    let change = player.change(from, player.position(), Subject::Entries);
+    let stretch = "request S1; until S3 log 2; cut S1 S3; wait 1ms";
+    let (change, _) = change_about(Subject::Entries, LED, stretch);
     let arrows = &change.sends[0].arrows;
     let to_s3 = arrows.iter().find(|own| own.to == ServerId::new(3).into());
     assert_eq!(to_s3.unwrap().fate, Fate::BeforeCut);

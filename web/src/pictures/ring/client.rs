@@ -273,7 +273,7 @@ mod tests {
 
     use super::*;
 
-    fn below(lines: &str) -> String {
+    fn guest(lines: &str) -> Guest {
         let script =
             format!("wait 1s\nclient A create /app \"a version 1\"\nwait 500ms\n{lines}\n");
         let mut player = Player::open("").unwrap();
@@ -281,7 +281,7 @@ mod tests {
             player.run(line).unwrap();
         }
         let view = player.view(&Scope::default());
-        Guest::of(&view.clients[0], &view.labels, 0).below
+        Guest::of(&view.clients[0], &view.labels, 0)
     }
 
     #[test]
@@ -304,7 +304,19 @@ mod tests {
                 "/app deleted",
             ),
         ] {
-            assert_eq!(below(&format!("client A {line}")), expected, "{line}");
+            assert_eq!(guest(&format!("client A {line}")).below, expected, "{line}");
+        }
+    }
+
+    #[test]
+    fn a_step_drops_the_caption_of_a_confirmed_write_and_keeps_that_of_a_read() {
+        for (request, expected) in [("set /app new", ""), ("get /app", "\"a version 1\"")] {
+            let guest = guest(&format!("client A {request}\nwait 500ms"));
+            let step = Change {
+                clients: vec![guest.id],
+                ..Change::default()
+            };
+            assert_eq!(guest.in_step(Some(&step)).below, expected, "{request}");
         }
     }
 

@@ -84,6 +84,18 @@ fn the_timeline_of_a_step_has_its_evidence_even_if_that_has_decided_nothing() {
 }
 
 #[test]
+fn the_timeline_of_a_step_about_a_write_leaves_out_the_election_before_it() {
+    let lines = "servers 3\npause \"Before.\"\ntimeout S1\nuntil S1 leader\nrequest S1\nuntil S1 committed 2\nsay \"After.\"\n";
+    let mut page = Page::still();
+    page.load(lines);
+    page.show("Timeline");
+    present(&mut page, |_| {});
+    page.reads(".headline", "After.");
+    page.see("[data-arrow][data-kind=AppendEntries]");
+    page.lacks("[data-arrow][data-kind=RequestVote]");
+}
+
+#[test]
 fn a_turn_takes_the_place_of_its_servers_role_and_followers_have_none() {
     let mut page = run(
         "servers 5\n",

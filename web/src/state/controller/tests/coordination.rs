@@ -52,6 +52,27 @@ fn a_watch_names_its_server_moves_after_a_crash_and_ends_on_the_card() {
 }
 
 #[test]
+fn a_refusal_below_a_later_answer_is_marked_as_earlier() {
+    let mut page = Page::still();
+    page.load(
+        "servers 3\nclient A create /a\nuntil client A idle\npause \"Created.\"\n\
+        client A create /a\nuntil client A idle\npause \"Refused.\"\n\
+        client A get /a watch\nuntil client A idle\npause \"Read.\"\n",
+    );
+    page.click("[data-view=clients]");
+    let mut cards = Vec::new();
+    super::change::present(&mut page, |page| cards.extend(page.texts(".coordination")));
+    let [.., refused, read] = &cards[..] else {
+        panic!("{cards:?}");
+    };
+    assert!(
+        refused.contains("could not create") && !refused.contains("earlier"),
+        "{refused}"
+    );
+    assert!(read.contains("earlier: could not create"), "{read}");
+}
+
+#[test]
 fn the_client_that_is_called_next_gets_the_lock() {
     let (mut page, _) = Page::led();
     page.open_example("A lock without the herd effect");

@@ -47,6 +47,14 @@ fn a_committed_write_that_failed_is_struck_out() {
 }
 
 #[test]
+fn a_restart_does_not_take_the_commit_from_the_entries_of_a_crashed_server() {
+    let lines = "timeout S1; until leader; request S1; until S3 committed 2; crash S3; crash S2; restart S2";
+    let page = super::change::run("servers 3\n", lines);
+    page.see("[data-entry='S3:2'].committed");
+    page.lacks("[data-entry='S2:2'].committed");
+}
+
+#[test]
 fn the_headline_tells_a_win_and_a_commit_when_they_happen() {
     let mut page = Page::at("?paused&seed=5");
     page.run("until leader");

@@ -68,6 +68,22 @@ fn the_strip_is_quiet_during_the_broadcast_and_names_no_dead_leader() {
 }
 
 #[test]
+fn a_step_in_which_a_server_joins_an_established_leader_hides_the_strip() {
+    let mut page = Page::still();
+    page.load(
+        "protocol zab\nservers 3\nuntil leader and caught up\npause \"Begun.\"\n\
+        crash S3\nuntil S2 leader\npause \"Elected.\"\n\
+        restart S3\nuntil S3 follower and caught up\npause \"Joined.\"\n",
+    );
+    let mut hidden = Vec::new();
+    super::change::present(&mut page, |page| {
+        hidden.push((page.text(".state p"), page.has(".phase-strip.idle")));
+    });
+    let expected = [("Elected.".to_owned(), false), ("Joined.".to_owned(), true)];
+    assert!(hidden.ends_with(&expected), "{hidden:?}");
+}
+
+#[test]
 fn one_looking_server_is_no_election_while_the_leader_is_only_paused() {
     let mut page = Page::still();
     page.load("protocol zab\n");
