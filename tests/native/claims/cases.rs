@@ -496,6 +496,11 @@ const TRAPS: &[(&str, &str, &str)] = &[
         "S2 is down",
         "S1 is down",
     ),
+    (
+        "servers 3; timeout S3; wait 300ms; reconfigure S2 S3; wait 500ms; crash S1; crash S2; configure S2 voters S2; restart S2; wait 500ms; crash S2; wipe S2; restart S2; wait 100ms; crash S3; wait 1s",
+        "S3 is down",
+        "S1",
+    ),
 ];
 
 /// Stops exactly where the last line does.
@@ -657,6 +662,19 @@ fn try_leads_with_the_repair_and_foresees_no_leader_that_cannot_come() {
             "{suggestions:?}"
         );
     }
+}
+
+#[test]
+fn try_restarts_no_retired_server_that_is_nobodys_voter() {
+    // Only a new file for the learner S4 would help. With S1, the wiped S3 would lose committed entries.
+    let player = play(
+        "servers 3; timeout S3; wait 300ms; crash S1; crash S2; crash S3; configure S3 voters S3; restart S3; wait 1s; add S4; reconfigure S3 learner S4; wait 1s; crash S3; wipe S3; restart S3; wait 1s",
+    );
+    let suggestions = suggestions_of(player.world());
+    let restarts = suggestions
+        .iter()
+        .any(|idea| idea.line.starts_with("restart"));
+    assert!(!restarts, "{suggestions:?}");
 }
 
 #[test]

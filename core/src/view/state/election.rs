@@ -93,10 +93,11 @@ fn without_winner(health: Health<'_>) -> Vec<Claim> {
     let asks_all = !health.awake().any(|id| is_configured(&id));
     let informed = all().filter(|id| is_configured(id) && (asks_all || health.is_awake(*id)));
     let configurations: Vec<_> = informed.map(|id| health.groups(id)).collect();
-    // A file can make any server a voter when it restarts.
+    // A file can make any server a voter when it restarts, but nobody means to restart a retired one.
     let may_vote = |id: &ServerId| {
         let mut groups = configurations.iter().flatten();
-        health.world.past.has_files || groups.any(|voters| voters.contains(id))
+        health.world.past.has_files && !health.world.is_retired(*id)
+            || groups.any(|voters| voters.contains(id))
     };
     let failure = |id| Some((id, id, health.fault(id, id)?));
     let (retired, failures) = (all().filter(may_vote).filter_map(failure))
