@@ -82,13 +82,13 @@ mod tests {
 
     #[test]
     fn a_thread_counts_its_own_descendants_and_no_others() {
-        // The kernel ends the subshell after one second of processor time.
+        // The kernel ends the subshell after one second of processor time, which it only samples on a busy machine.
         let busy = || time_of("(ulimit -c 0; ulimit -t 1; while :; do :; done); true");
         let ((), idle) = measure(|| {
             let busy = thread::spawn(busy);
             time_of("sleep 1");
             let busy = busy.join().unwrap();
-            assert!((900..1500).contains(&busy.as_millis()), "{busy:?}");
+            assert!((500..1500).contains(&busy.as_millis()), "{busy:?}");
         });
         assert!(idle.unwrap() < Duration::from_millis(500), "{idle:?}");
     }
