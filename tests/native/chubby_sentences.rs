@@ -88,7 +88,7 @@ fn links_that_are_too_slow_for_the_master_lease_are_named() {
     let slow = "the links are too slow. A round trip to a majority takes 160 ms or more, and a master can count on its lease for only 147 ms.";
     assert_says(
         "network latency 80ms; wait 2s",
-        &format!("No master can answer: {slow}"),
+        &format!("No master has a lease: {slow}"),
     );
     let lines = "link S1 S2 latency 80ms; link S1 S3 latency 80ms; wait 250ms";
     let mut player = assert_says(lines, &format!("It answers nothing: {slow}"));
@@ -198,4 +198,18 @@ fn in_random_runs_the_state_line_denies_no_lock_and_no_file_that_a_client_has() 
     let (runs, least) = sample::size((2, 1), (60, 50));
     let watched = (0..runs).filter(|seed| watch_a_storm(*seed)).count();
     assert!(watched >= least, "{watched}");
+}
+
+#[test]
+fn a_master_is_promised_nothing_that_messages_on_their_way_can_undo() {
+    let mut player = assert_says(
+        "wait 1s; crash S2; wipe S2; restart S2; wait 70ms; crash S3",
+        "left, unless it is renewed.",
+    );
+    run(&mut player, "wait 2s");
+    assert!(state(&player).contains("S1 is the master of epoch 1"));
+    assert_says(
+        "wait 1s; add S4; add S5; link S1 S4 latency 100ms; link S1 S5 latency 100ms; reconfigure S4 S5; wait 70ms",
+        "S1 is no longer a voter. It waits for the new voters to catch up.",
+    );
 }

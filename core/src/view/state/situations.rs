@@ -73,8 +73,14 @@ fn a_master_with_a_full_disk_is_not_said_to_lose_its_lease() {
         "crash S1",
         "wait 1s",
     ];
-    let expected = "S3 still has its master lease, which needs no write. But no value can be chosen: S1 is down, and S3 cannot write to its disk.";
+    let expected = "S3 still has its master lease, which needs no write. But no majority can store a new value: S1 is down, and S3 cannot write to its disk.";
     first("protocol chubby\nservers 3", &lines, expected);
+}
+
+#[test]
+fn a_cell_without_a_master_tells_of_a_timer_and_promises_no_ballot() {
+    let expected = "No master has a majority. S1's timer for phase 1 has at most 40 ms left.";
+    first("protocol chubby\nservers 3", &["wait 10ms"], expected);
 }
 
 #[test]

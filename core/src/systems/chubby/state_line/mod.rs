@@ -63,7 +63,7 @@ impl Office<'_> {
         node.clock().true_time(local).since(self.world.now())
     }
 
-    /// `B to acknowledge …, or for its lease at the master to end, within 400 ms.`
+    /// `B to acknowledge …, or for its lease at the master to end. That lease has at most 400 ms left.`
     fn deadline(self, sessions: &[SessionId], what: &str) -> Vec<Part> {
         let ends = sessions
             .iter()
@@ -73,10 +73,10 @@ impl Office<'_> {
         let names = clients(sessions);
         let leases = verb(
             names.len(),
-            ", or for its lease at the master to end, within ",
-            ", or for their leases at the master to end, within ",
+            ", or for its lease at the master to end. That lease has at most ",
+            ", or for their leases at the master to end. Those leases have at most ",
         );
-        words![&names[..], " to ", what, leases, left, "."]
+        words![&names[..], " to ", what, leases, left, " left."]
     }
 
     fn fail_over(self) -> Option<Said> {
@@ -188,9 +188,9 @@ fn session(
             Urgency::Notable,
             words![
                 id,
-                " is looking for the master. Its own lease ends within ",
+                " is looking for the master. Its own lease has at most ",
                 left(client.lease_end()),
-                ".",
+                " left.",
                 blocked
             ],
         ),

@@ -77,7 +77,7 @@ fn the_state_line_says_whom_a_write_waits_for_and_until_when() {
     );
     assert_eq!(
         state(&player)[0],
-        "A's write to /f waits for B to acknowledge the cache invalidation, or for its lease at the master to end, within 400 ms."
+        "A's write to /f waits for B to acknowledge the cache invalidation, or for its lease at the master to end. That lease has at most 400 ms left."
     );
 }
 

@@ -282,8 +282,8 @@ impl Claim {
                 lease,
                 keys,
             } => {
-                let delete = format!(". The commit will delete {}.", list(keys.iter()));
-                words![leader, " has proposed to revoke lease ", lease, delete]
+                let keys = format!(", which holds {}.", list(keys.iter()));
+                words![leader, " has proposed to revoke lease ", lease, keys]
             }
             Self::Expires {
                 lease,
@@ -295,7 +295,7 @@ impl Claim {
                     Some(id) => words![id, " is cut off and cannot renew lease ", lease, "."],
                     None => words!["No client keeps lease ", lease, " alive."],
                 };
-                let keys = format!(" left, and its expiry deletes {}.", list(keys.iter()));
+                let keys = format!(" left. The lease holds {}.", list(keys.iter()));
                 words![
                     neglect,
                     " The leader's timer for it has at most ",

@@ -33,7 +33,7 @@ pub(super) fn tell(world: &World, own: Vec<Sentence>) -> Vec<Sentence> {
     let has_lease = master.is_some_and(|master| lease_left(health, master).is_some());
     match (master, lease::nobody_in_time(health, &replicas)) {
         (_, Some(reason)) if !has_lease => {
-            said.push((Urgency::Stuck, words!["No master can answer: ", reason]));
+            said.push((Urgency::Stuck, words!["No master has a lease: ", reason]));
         }
         (Some(master), _) => {
             said.push(office(health, master));
@@ -172,8 +172,7 @@ fn office(health: Health<'_>, master: &dyn AnyReplica) -> Said {
     let (id, ballot) = (master.id(), master.promised());
     match (master.reign(), lease_left(health, master)) {
         (_, Some(_)) if !reaches_majority(health, master) && hears_majority(health, master) => {
-            let stuck =
-                " still has its master lease, which needs no write. But no value can be chosen: ";
+            let stuck = " still has its master lease, which needs no write. But no majority can store a new value: ";
             (
                 Urgency::Stuck,
                 words![id, stuck, absent(health, master), "."],
@@ -182,11 +181,11 @@ fn office(health: Health<'_>, master: &dyn AnyReplica) -> Said {
         (_, Some(left)) if !reaches_majority(health, master) => {
             let parts = words![
                 id,
-                " cannot renew its master lease, which ends within ",
-                left,
-                ": ",
+                " reaches no majority: ",
                 absent(health, master),
-                "."
+                ". Its master lease has at most ",
+                left,
+                " left, unless it is renewed."
             ];
             (Urgency::Deciding, parts)
         }
@@ -194,7 +193,7 @@ fn office(health: Health<'_>, master: &dyn AnyReplica) -> Said {
             Urgency::Deciding,
             words![
                 id,
-                " is no longer a voter. It steps down when the new voters have caught up."
+                " is no longer a voter. It waits for the new voters to catch up."
             ],
         ),
         (None, _) => {
@@ -354,9 +353,9 @@ fn election(health: Health<'_>, replicas: &[&dyn AnyReplica]) -> Said {
             words![
                 "No master has a majority. ",
                 id,
-                " starts phase 1 within ",
+                "'s timer for phase 1 has at most ",
                 left,
-                "."
+                " left."
             ],
         );
     }
