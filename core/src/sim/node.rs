@@ -85,7 +85,7 @@ pub struct Node {
     /// In elections; an operator gave it.
     pub(super) priority: u8,
     /// The configuration that it reads when it starts, if it has one of its own.
-    pub(super) file: Option<zab::Configuration>,
+    pub(crate) file: Option<zab::Configuration>,
     pub(super) backlog: VecDeque<(Waiting, Option<EventId>)>,
     pub(super) lie: Lie,
     /// Under Zab: the latest snapshot that the reader has copied znode by znode.

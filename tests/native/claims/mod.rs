@@ -25,6 +25,7 @@ macro_rules! ensure {
     }};
 }
 
+mod accounts;
 mod cards;
 mod cases;
 mod clients;

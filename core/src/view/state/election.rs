@@ -93,10 +93,17 @@ fn without_winner(health: Health<'_>) -> Vec<Claim> {
     let asks_all = !health.awake().any(|id| is_configured(&id));
     let informed = all().filter(|id| is_configured(id) && (asks_all || health.is_awake(*id)));
     let configurations: Vec<_> = informed.map(|id| health.groups(id)).collect();
-    // A file can make any server a voter when it restarts, but nobody means to restart a retired one.
+    // After a file was written, a server may restart with voters that no running server knows.
+    let is_named = |id: ServerId| {
+        health.nodes().any(|node| {
+            let is_in_file = node.file.as_ref().is_some_and(|file| file.is_voter(id));
+            is_in_file || health.voters(node.id()).contains(&id)
+        })
+    };
     let may_vote = |id: &ServerId| {
         let mut groups = configurations.iter().flatten();
-        health.world.past.has_files && !health.world.is_retired(*id)
+        // Nobody means to restart a retired server.
+        health.world.past.has_files && is_named(*id) && !health.world.is_retired(*id)
             || groups.any(|voters| voters.contains(id))
     };
     let failure = |id| Some((id, id, health.fault(id, id)?));
