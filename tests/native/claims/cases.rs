@@ -514,6 +514,16 @@ const TRAPS: &[(&str, &str, &str)] = &[
         "S1",
     ),
     (
+        "servers 3; timeout S1; wait 500ms; add S4; crash S4; crash S1; crash S2; configure S3 voters S3 S4; wait 1s",
+        "S1 and S2 are down",
+        "S4",
+    ),
+    (
+        "servers 3; wait 1s; add S4; crash S2; configure S4 voters S3 S4; crash S4; restart S4; wait 1s; crash S1; wait 2s",
+        "S1 and S2 are down",
+        "S3 is down",
+    ),
+    (
         "protocol etcd; servers 3; timeout S1; wait 1s; client A open S1; client A lease grant 2 --id a1; client A put k 1 --lease a1; wait 1950ms; network latency 50ms; client A put k 2; wait 90ms",
         "S1 has proposed to revoke lease a1, which holds k.",
         "delete",

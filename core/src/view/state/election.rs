@@ -96,8 +96,8 @@ fn without_winner(health: Health<'_>) -> Vec<Claim> {
     // After a file was written, a server may restart with voters that no running server knows.
     let is_named = |id: ServerId| {
         health.nodes().any(|node| {
-            let is_in_file = node.file.as_ref().is_some_and(|file| file.is_voter(id));
-            is_in_file || health.voters(node.id()).contains(&id)
+            let file = node.file.as_ref().filter(|_| !node.is_up());
+            file.is_some_and(|file| file.is_voter(id)) || health.voters(node.id()).contains(&id)
         })
     };
     let may_vote = |id: &ServerId| {
@@ -114,11 +114,6 @@ fn without_winner(health: Health<'_>) -> Vec<Claim> {
         return vec![Claim::NoneRunning(cause)];
     }
     let eligible: Vec<_> = health.awake().filter(|id| health.may_stand(*id)).collect();
-    let mut reaching = eligible.iter().filter(|id| health.reaches_quorum(**id));
-    if let Some(claim) = reaching.find_map(|id| Some(Claim::Outdated(*id, hindrance(health, *id)?)))
-    {
-        return vec![Claim::NoLeader, claim];
-    }
     // Links are blamed only if some server could win over sound ones.
     let works = |voter| health.fault(voter, voter).is_none();
     for &candidate in eligible.iter().filter(|id| health.elects(**id, works)) {
@@ -131,6 +126,15 @@ fn without_winner(health: Health<'_>) -> Vec<Claim> {
     // A retired server that starts again may form a second cluster, so it is blamed last.
     if cause.obstacles.is_empty() {
         cause.obstacles = retired;
+    }
+    let mut reaching = eligible.iter().filter(|id| health.reaches_quorum(**id));
+    if let Some((id, hindrance)) = reaching.find_map(|id| Some((*id, hindrance(health, *id)?))) {
+        // A server with a newer log may go by other voters, whose faults the hindrance leaves out.
+        let is_told = |server| (hindrance.obstacles.iter()).any(|(_, voter, _)| *voter == server);
+        (cause.obstacles).retain(|(from, server, _)| from == server && !is_told(*server));
+        let faults = (!cause.obstacles.is_empty()).then_some(Claim::Faults(cause));
+        let claims = [Claim::NoLeader, Claim::Outdated(id, hindrance)];
+        return claims.into_iter().chain(faults).collect();
     }
     // Servers that go by different voters need different votes, so no one count is true of them all.
     let mut counts: Vec<_> = eligible.iter().map(|id| health.count(*id, works)).collect();
