@@ -62,7 +62,7 @@ fn a_lock_delay_is_named_with_what_it_bars_and_also_without_a_master() {
             "{}; client C acquire /l --shared; until client C holds /l",
             delayed("--shared")
         ),
-        "C holds the lock /l in shared mode. A lock-delay keeps other clients from taking it exclusively for at most",
+        "C holds the lock /l in shared mode. A lock-delay keeps other clients from taking it exclusively. The master's timer for the delay has at most",
     );
     assert_says(
         &format!("{}; crash S1", delayed("")),

@@ -52,6 +52,62 @@ fn participants_that_have_all_voted_are_blocked() {
 }
 
 #[test]
+fn participants_are_not_called_blocked_while_a_decision_may_be_on_its_way() {
+    let text = state(
+        "protocol 2pc; servers 3",
+        "request S1 commit; until S1 committed; crash S1",
+    );
+    assert_says(
+        &text,
+        "must wait for the decision, but S1 has crashed.",
+        "blocked",
+    );
+    let text = state(
+        "protocol 2pc; servers 3",
+        "request S1 commit; until S1 deciding; isolate S1; until S2 blocked and S3 blocked",
+    );
+    assert_says(&text, "S2 and S3 are blocked.", "must wait");
+}
+
+#[test]
+fn a_wiped_participant_is_not_said_to_have_cast_no_vote() {
+    let text = state(
+        "protocol 2pc; servers 3",
+        "request S1 commit; until S2 prepared; crash S2; wipe S2; wait 1s",
+    );
+    assert_says(
+        &text,
+        "its disk holds no vote on T1.",
+        "cannot be committed",
+    );
+}
+
+#[test]
+fn a_takeover_that_stands_still_is_blamed_on_its_own_cause() {
+    for (rules, lines, right, wrong) in [
+        ("", "pause S2", "S2 is paused", "notices"),
+        (
+            "",
+            "until S2 claiming; pause S2; wait 1s",
+            "S2 is paused",
+            "shared disk",
+        ),
+        (
+            "; off test_and_set",
+            "crash S3",
+            "The primary is gone.",
+            "shared disk",
+        ),
+    ] {
+        let text = state(
+            &format!("protocol primary-backup{rules}"),
+            &format!("until S1 primary and S2 backup; wait 100ms; crash S1; {lines}"),
+        );
+        assert_says(&text, right, wrong);
+    }
+}
+
+#[test]
 fn a_decision_can_come_through_a_peer() {
     let text = state(
         "protocol 2pc; servers 3",

@@ -228,7 +228,7 @@ fn duel(cluster: &Servers<'_>) -> Option<Sentence> {
     }
     let parts = words![
         &proposers[..],
-        " compete: each new ballot makes the servers refuse the other one."
+        " compete: each new ballot makes the servers refuse the earlier ones."
     ];
     Some(Sentence::of_system(Urgency::Notable, parts))
 }

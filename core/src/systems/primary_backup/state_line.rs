@@ -45,13 +45,24 @@ fn copies(cluster: &Servers<'_>) -> Sentence {
         ];
         return Sentence::of_system(Urgency::Notable, parts);
     }
-    let Some(primary) = serving.first().copied() else {
-        return nobody_serves(cluster, &is(&[State::Claiming]));
+    let is_paused = |id: &ServerId| cluster.seat(*id).is_some_and(|seat| seat.is_paused);
+    let successors = is(&[State::Claiming, State::Backup]);
+    let next_to_serve = if serving.is_empty() {
+        &successors
+    } else {
+        &serving
     };
-    if cluster.seat(primary).is_some_and(|seat| seat.is_paused) {
-        let parts = words![primary, " is paused, so no copy serves the clients now."];
+    if let Some(first) = next_to_serve.first()
+        && next_to_serve.iter().all(is_paused)
+    {
+        let parts = words![*first, " is paused, so no copy serves the clients now."];
         return Sentence::of_system(Urgency::Notable, parts);
     }
+    let Some(primary) = serving.first().copied() else {
+        let mut claiming = is(&[State::Claiming]);
+        claiming.retain(|id| !is_paused(id));
+        return nobody_serves(cluster, &claiming);
+    };
     let other = COPIES[usize::from(primary == COPIES[0])];
     if state(cluster, primary) == Some(State::Alone) {
         let parts = words![
@@ -71,7 +82,8 @@ fn copies(cluster: &Servers<'_>) -> Sentence {
                 (false, _) => ", but it does not hold back any tickets.",
                 (true, false) => ", so it will soon go on alone.",
                 (true, true) =>
-                    ", so it holds back every ticket until the shared disk lets it go on alone.",
+                    ", so it holds back every ticket that its backup has not acknowledged. \
+                     To go on alone, it needs the shared disk.",
             }
         ];
         return Sentence::of_system(Urgency::Deciding, parts);
@@ -107,9 +119,10 @@ fn nobody_serves(cluster: &Servers<'_>, claiming: &[ServerId]) -> Sentence {
         } else {
             words![
                 claiming,
-                " cannot go on: only the shared disk, ",
+                verb(claiming.len(), " needs", " need"),
+                " the shared disk, ",
                 DISK,
-                ", could say that no other copy does, and it does not answer."
+                ", to say that no other copy goes on, but cannot reach it."
             ]
         };
         let urgency = if cluster.talk(*claimant, DISK) {
@@ -185,7 +198,7 @@ fn disk(cluster: &Servers<'_>) -> Option<Sentence> {
     let cut_off = cluster.servers(|seat| {
         COPIES.contains(&seat.id) && seat.is_awake() && !cluster.talk(seat.id, DISK)
     });
-    let first = *cut_off.first()?;
+    let first = *cut_off.first().filter(|_| cluster.rules.test_and_set)?;
     if cut_off.len() == 1 && cluster.seat(DISK).is_some_and(Seat::is_awake) {
         let parts = words![
             first,
@@ -198,7 +211,7 @@ fn disk(cluster: &Servers<'_>) -> Option<Sentence> {
     let parts = words![
         "The shared disk, ",
         DISK,
-        ", does not answer. As long as it is away, no copy can take over."
+        ", does not answer. A takeover needs its permission."
     ];
     Some(Sentence::of_system(Urgency::Notable, parts))
 }

@@ -49,10 +49,7 @@ fn outlook(cluster: &Servers<'_>) -> Option<Sentence> {
     if refusing.is_empty() {
         return None;
     }
-    let parts = words![
-        &refusing[..],
-        " will vote no on the next transaction, so it will be aborted."
-    ];
+    let parts = words![&refusing[..], " will vote no on the next transaction."];
     Some(Sentence::of_system(Urgency::Notable, parts))
 }
 
@@ -157,6 +154,24 @@ fn blocked(cluster: &Servers<'_>, txn: Txn) -> Option<Sentence> {
         ];
         return Some(Sentence::of_system(Urgency::Deciding, parts));
     }
+    let absence = match cluster.program(COORDINATOR) {
+        None => " has crashed.",
+        Some(_) => " cannot be reached.",
+    };
+    // A decision that was sent before the fault can arrive before the participants time out.
+    let is_decided = (cluster.seat(COORDINATOR)).is_some_and(|seat| decided(seat, txn).is_some());
+    let has_timed_out =
+        |id: &ServerId| cluster.program(*id).map(Server::state) == Some(State::Blocked);
+    if is_decided && !stuck.iter().all(has_timed_out) {
+        let parts = words![
+            &stuck[..],
+            verb(stuck.len(), " has", " have"),
+            format!(" voted yes on transaction {txn} and must wait for the decision, but "),
+            COORDINATOR,
+            absence
+        ];
+        return Some(Sentence::of_system(Urgency::Deciding, parts));
+    }
     let one_of_them = verb(stuck.len(), "It has", "They have");
     let parts = words![
         &stuck[..],
@@ -170,10 +185,7 @@ fn blocked(cluster: &Servers<'_>, txn: Txn) -> Option<Sentence> {
         verb(stuck.len(), "it", "them"),
         ", and ",
         COORDINATOR,
-        match cluster.program(COORDINATOR) {
-            None => " has crashed.",
-            Some(_) => " cannot be reached.",
-        },
+        absence,
     ];
     Some(Sentence::of_system(Urgency::Stuck, parts))
 }
@@ -264,10 +276,13 @@ fn away(cluster: &Servers<'_>, txn: Txn) -> Option<Sentence> {
         }
         words![
             &away[..],
-            verb(away.len(), " has", " have"),
-            " crashed without a vote on ",
+            verb(
+                away.len(),
+                " has crashed, and its disk holds no vote on ",
+                " have crashed, and their disks hold no vote on "
+            ),
             txn.to_string(),
-            ", which cannot be committed without every vote.",
+            ". A commit needs every vote.",
         ]
     } else {
         words![

@@ -73,7 +73,7 @@ fn a_master_with_a_full_disk_is_not_said_to_lose_its_lease() {
         "crash S1",
         "wait 1s",
     ];
-    let expected = "S3 still has its master lease, which needs no write. But no majority can store a new value: S1 is down, and S3 cannot write to its disk.";
+    let expected = "S3 still has its master lease, which needs no write. But too few servers can store a new value: S1 is down, and S3 cannot write to its disk.";
     first("protocol chubby\nservers 3", &lines, expected);
 }
 

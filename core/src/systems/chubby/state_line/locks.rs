@@ -141,7 +141,13 @@ fn delay(database: &Database, office: Option<Office<'_>>, path: &Path) -> Vec<Pa
     let left = office.and_then(|office| Some(office.until(office.master.delay_end(path)?)));
     let end = left.map_or_else(
         || words![" until a master ends the delay"],
-        |left| words![" for at most ", left],
+        |left| {
+            words![
+                ". The master's timer for the delay has at most ",
+                left,
+                " left"
+            ]
+        },
     );
     words![" A lock-delay keeps other clients from ", barred, end, "."]
 }

@@ -91,7 +91,7 @@ fn the_state_line_says_who_holds_a_lock_and_who_only_believes_it() {
         ("pause A", "A holds the lock /l. B waits for it."),
         (
             "until lock-delayed /l",
-            "The lock /l is free. A has lost it, but still believes that it holds it. A lock-delay keeps other clients from it for at most 500 ms. B waits for it.",
+            "The lock /l is free. A has lost it, but still believes that it holds it. A lock-delay keeps other clients from it. The master's timer for the delay has at most 500 ms left. B waits for it.",
         ),
         (
             "until client B holds /l",

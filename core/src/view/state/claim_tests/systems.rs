@@ -87,9 +87,6 @@ fn lines_about_two_phase_commit_are_true() {
                     .iter()
                     .all(|it| c.decided(&c.world, *it).is_empty())
             }),
-            ("cannot be committed without", |c| {
-                !c.reaches(|world| !c.decided(world, true).is_empty())
-            }),
         ],
     );
 }
@@ -121,7 +118,9 @@ fn lines_about_primary_and_backup_are_true() {
             ("@ asks the shared disk|@ ask the shared disk", |c| {
                 c.now("$0 claiming")
             }),
-            ("@ cannot go on", |c| c.settled(|c| c.stays("not $0 alone"))),
+            ("@ needs the shared disk|@ need the shared disk", |c| {
+                c.now("$0 claiming and not $0 paused") && c.settled(|c| c.stays("not $0 alone"))
+            }),
             ("The primary is gone|The two copies start", |c| {
                 c.now(NONE_SERVES)
             }),
@@ -134,7 +133,7 @@ fn lines_about_primary_and_backup_are_true() {
             ("@ waits for a ticket|@ wait for a ticket", |c| {
                 c.now("$0 waiting")
             }),
-            ("no copy can take over", |c| {
+            ("A takeover needs its permission", |c| {
                 c.settled(|c| {
                     c.now("S1 alone or S2 alone")
                         || c.after("cut S1 S2").stays("not S1 alone and not S2 alone")

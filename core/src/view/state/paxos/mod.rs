@@ -172,7 +172,7 @@ fn office(health: Health<'_>, master: &dyn AnyReplica) -> Said {
     let (id, ballot) = (master.id(), master.promised());
     match (master.reign(), lease_left(health, master)) {
         (_, Some(_)) if !reaches_majority(health, master) && hears_majority(health, master) => {
-            let stuck = " still has its master lease, which needs no write. But no majority can store a new value: ";
+            let stuck = " still has its master lease, which needs no write. But too few servers can store a new value: ";
             (
                 Urgency::Stuck,
                 words![id, stuck, absent(health, master), "."],
@@ -181,7 +181,7 @@ fn office(health: Health<'_>, master: &dyn AnyReplica) -> Said {
         (_, Some(left)) if !reaches_majority(health, master) => {
             let parts = words![
                 id,
-                " reaches no majority: ",
+                " cannot reach a majority: ",
                 absent(health, master),
                 ". Its master lease has at most ",
                 left,
