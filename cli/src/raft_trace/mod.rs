@@ -5,7 +5,7 @@
 mod fields;
 mod replies;
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::fmt::{Arguments, Write};
 
 use quorumscope_core::history::Timed;
@@ -246,17 +246,16 @@ impl Writer {
             })
             .unzip();
         let replies = &mut self.running.entry(from).or_default().replies;
-        let mut replies = replies
-            .after_step(replica, world.now(), &sent)
-            .into_iter()
-            .peekable();
+        let mut replies = VecDeque::from(replies.after_step(replica, world.now(), &sent));
         let mut id = 0;
         for (place, addressed @ (to, message)) in sent.iter().enumerate() {
-            let request = replies
-                .next_if(|(reply, _)| reply == addressed)
-                .map(|(_, request)| request);
             // The network launches a duplicate right beside its original.
-            if request.is_some() || sent[..place].last() != Some(addressed) {
+            let is_repeat = sent[..place].last() == Some(addressed);
+            let is_reply = replies.front().is_some_and(|(reply, _)| reply == addressed)
+                && (!is_repeat || has_spare_request(&replies, &sent[place..]));
+            let request = is_reply.then(|| replies.pop_front()).flatten();
+            let request = request.map(|(_, request)| request);
+            if is_reply || !is_repeat {
                 id = ids[place].number();
                 let fields = fields::of_message(message, request, &mut self.values)
                     .ok_or_else(|| format!("the request that m{id} answers is unknown"))?;
@@ -271,4 +270,11 @@ impl Writer {
         }
         Ok(())
     }
+}
+
+/// Whether a request is left for the first of these messages, if each equal reply that follows another message gets one.
+fn has_spare_request(replies: &VecDeque<(Addressed, u64)>, sent: &[Addressed]) -> bool {
+    let requests = replies.iter().filter(|(reply, _)| *reply == sent[0]);
+    let groups = sent.chunk_by(PartialEq::eq);
+    requests.count() >= groups.filter(|group| group[0] == sent[0]).count()
 }

@@ -407,6 +407,14 @@ fn assert_no_alarm(runs: usize) {
 }
 
 #[test]
+fn a_duplicated_reply_takes_no_request_from_an_equal_reply_in_the_same_step() {
+    // In these runs, a follower's disk releases two equal replies with a ReadIndex between them.
+    for seed in [632, 1358] {
+        random_run(seed);
+    }
+}
+
+#[test]
 fn a_few_random_runs_raise_no_alarm() {
     assert_no_alarm(crate::sample::size(2, 12));
 }
