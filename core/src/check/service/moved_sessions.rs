@@ -152,6 +152,8 @@ impl MovedSessions {
     ) -> Result<(), Clash> {
         let id = command.session;
         match &command.update {
+            // A new monitor's first look at a server shows old moves, after which the client may have moved again.
+            Update::AttachSession { .. } if !glance.before.up => Ok(()),
             Update::AttachSession { .. } => stays_with_its_client(glance, service, id),
             Update::Write(request) => {
                 let xid = command.xid;

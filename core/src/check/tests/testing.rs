@@ -382,7 +382,8 @@ fn with_all_rules_on_nothing_is_ever_red_while_the_membership_changes() {
 
 #[test]
 fn a_monitor_may_begin_to_watch_at_any_moment() {
-    for seed in 0..sample::size(3, 50) {
+    // With seed 22, S1 has yet to apply the latest move of a session when the monitor begins.
+    for seed in (22..50).chain(0..22).take(sample::size(3, 50)) {
         let mut storm = Storm::new(seed, Rules::default());
         storm.rage_while(|_| false);
         let newcomer = Monitor::new(&storm.world);
