@@ -600,6 +600,12 @@ fn random_runs_without_fast_backtracking_are_clean_and_recover() {
         "--seeds 500",
     ));
     assert_eq!(ran.code, 0, "{ran:?}");
+    // A removed server deposes each leader before the follower S4 has the entry that removes it.
+    let ran = fuzz("--seeds 80..81");
+    assert!(
+        ran.code == 0 && ran.out.contains("kept deposing leaders"),
+        "{ran:?}"
+    );
 }
 
 #[test]

@@ -137,6 +137,8 @@ struct Draw {
     is_outsider: bool,
     /// Whether that configuration names the candidate, as a voter or a learner. Servers ignore no such member.
     is_member: bool,
+    /// Whether a newer configuration than the follower's has removed the candidate.
+    is_removed_unawares: bool,
 }
 
 impl Elections {
@@ -182,6 +184,8 @@ impl Elections {
                 sender,
                 is_outsider: members.is_some_and(|members| !members.is_voter(candidate)),
                 is_member: members.is_some_and(|members| members.contains(candidate)),
+                is_removed_unawares: members.is_some_and(|members| members.contains(candidate))
+                    && is_removed(world, candidate),
             });
         }
     }
@@ -207,9 +211,12 @@ impl Elections {
 /// configuration deposes every leader (dissertation §4.2.3). Each new leader then walks back from its last entry.
 pub(crate) fn outsider_prevents_repair(trial: &Trial) -> bool {
     let raft = trial.world.settings().raft;
+    let is_heeded = |draw: &Draw| {
+        draw.is_outsider && heeds_outsiders(&trial.world)
+            || draw.is_removed_unawares && !raft.check_quorum
+    };
     !raft.algorithm.fast_backtracking
-        && heeds_outsiders(&trial.world)
-        && (trial.elections).are_repeated(trial.world.now(), |draw| draw.is_outsider)
+        && (trial.elections).are_repeated(trial.world.now(), is_heeded)
 }
 
 /// Whether servers that hear a leader adopt the term of a removed server.
@@ -252,6 +259,15 @@ fn keeps_being_deposed(trial: &Trial, majority: &Majority) -> bool {
         majority.faulty.contains(&server)
             && others.any(|other| !are_linked(&trial.world, server, *other))
     };
+    // In Figure 2, each new leader walks back from its last entry, so rare disruptions can keep a long log from being repaired.
+    let is_repaired_slowly = |server: &&ServerId| {
+        !raft.algorithm.fast_backtracking && keeps_backtracking(&trial.world, **server)
+    };
+    let lagging: Vec<_> = majority.sound.iter().filter(is_repaired_slowly).collect();
+    // Until that repair ends, the follower lacks the entry that removes a server, and so cannot ignore that server (§4.2.3).
+    let heeds_removed = |draw: &Draw| {
+        !raft.check_quorum && lagging.contains(&&draw.follower) && draw.is_removed_unawares
+    };
     let disrupts = |draw: &Draw| {
         majority.sound.contains(&draw.follower)
             && if draw.is_outsider {
@@ -260,14 +276,18 @@ fn keeps_being_deposed(trial: &Trial, majority: &Majority) -> bool {
                     || (draw.sender)
                         .is_some_and(|sender| sender != draw.candidate && has_faulty_link(sender))
             } else {
-                has_faulty_link(draw.candidate)
+                has_faulty_link(draw.candidate) || heeds_removed(draw)
             }
     };
-    // In Figure 2, each new leader walks back from its last entry, so rare disruptions can keep a long log from being repaired.
-    let is_backtracking = !raft.algorithm.fast_backtracking
-        && (majority.sound.iter()).any(|server| keeps_backtracking(&trial.world, *server));
-    let needed = if is_backtracking { 2 } else { REPEATEDLY };
+    let needed = if lagging.is_empty() { REPEATEDLY } else { 2 };
     !is_guarded && trial.elections.most_draws(trial.world.now(), disrupts) >= needed
+}
+
+/// Whether the newest configuration among the running servers of Raft leaves a server out.
+fn is_removed(world: &World, server: ServerId) -> bool {
+    let replicas = (world.nodes().iter()).filter_map(|node| world.server(node.id())?.raft());
+    let newest = replicas.max_by_key(|replica| replica.configured_at());
+    newest.is_some_and(|replica| !replica.configuration().contains(server))
 }
 
 /// Whether leaders lower `nextIndex` for a follower again and again, in a copy of the world that runs on for two seconds.
