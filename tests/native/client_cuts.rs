@@ -92,9 +92,10 @@ fn the_clients_of_etcd_and_chubby_notice_nothing_of_a_short_cut() {
 
 #[test]
 fn a_write_can_arrive_after_its_client_has_given_up_or_died() {
+    // Only the link to the old server heals, because the write has no effect if the session moves first.
     for end in ["until client A answered CONNECTIONLOSS", "client A kill"] {
         passes_in_a_session(&format!(
-            "isolate A; client A create /w; wait 50ms; {end}; wait 10ms; expect not znode /w; heal all; until znode /w within 200ms"
+            "isolate A; client A create /w; wait 50ms; {end}; wait 10ms; expect not znode /w; heal A S1; until znode /w within 200ms"
         ));
     }
 }
