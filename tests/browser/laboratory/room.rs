@@ -48,6 +48,14 @@ fn the_last_button_of_the_transport_fits_into_a_narrow_window() {
 }
 
 #[test]
+fn the_switch_for_every_event_fits_beside_the_tab_of_a_selected_server() {
+    let page = laptop("servers=13", "wait 500ms; client A; wait 200ms");
+    page.click("[data-server=S13]");
+    page.see(".near-acts");
+    see_whole(&page, ".tabs .every");
+}
+
+#[test]
 fn a_larger_window_never_gives_the_ring_less_room() {
     let page = laptop(
         "servers=9",

@@ -17,6 +17,8 @@ const FAULTS: &str = "
         const [bar, stage, from] = [box('.near-acts'), box('.stage'), centre(id)];
         if (!bar.width || bar.left < stage.left || bar.right > stage.right || bar.top < stage.top || bar.bottom > stage.bottom) faults.push(`${id}: outside`);
         if ($$('.near-acts button').some(button => button.scrollWidth > button.clientWidth)) faults.push(`${id}: cut`);
+        const tag = getComputedStyle($('.near-acts'), '::before'), tagTop = bar.top + $('.near-acts').clientTop + parseFloat(tag.top);
+        if (tag.content !== JSON.stringify(id) || tagTop < stage.top - 0.5) faults.push(`${id}: no name`);
         const covers = ([x, y]) => bar.left < x && x < bar.right && bar.top < y && y < bar.bottom;
         for (const other of ids) {
             const to = centre(other), at = share => from.map((start, axis) => start + share * (to[axis] - start));
