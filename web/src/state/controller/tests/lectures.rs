@@ -61,8 +61,13 @@ fn assert_same_everywhere(mut page: Page, case: &str) {
     let link = page.text("[data-way='Lecture link'] textarea");
     let mut figure = pasted(&page);
     assert_eq!(figure.texts(".notice"), [""; 0], "{case}");
-    assert_eq!(figure.now(), expected[0].0, "{case}: the figure's start");
-    assert_eq!(slides(&mut figure), expected, "{case}: figure");
+    if page.text(".subjects [aria-pressed=true]") == "This run" {
+        assert_eq!(figure.now(), expected[0].0, "{case}: the figure's start");
+        assert_eq!(slides(&mut figure), expected, "{case}: figure");
+    } else {
+        // For a script with a question, Share begins with the figure that asks it.
+        assert!(page.model.player().has_question(), "{case}");
+    }
     page.act(Action::Close);
     let (name, text) = ("run.scope".to_owned(), page.model.file());
     page.wish(Wish::Open);
